@@ -55,11 +55,8 @@ internal static class SessionLimits
     /// <summary>Counts the records that have the same actor as the key.</summary>
     public static int CountOfActor<T>(OrderedMap<SessionKey, T> records, in SessionKey key)
     {
-        // All admin tokens together count as one actor. All registering keys together count as another one.
-        var all = key.Kind is ActorKind.Admin or ActorKind.Key;
-        var from = SessionKey.First(key.Kind, all ? 0 : key.Id);
-        var to = all ? SessionKey.First(key.Kind + 1) : SessionKey.First(key.Kind, key.Id + 1);
-        return records.CountBetween(from, to);
+        // Admin tokens and registering keys all have the id 0, so each of these kinds counts as one actor.
+        return records.CountBetween(SessionKey.First(key.Kind, key.Id), SessionKey.First(key.Kind, key.Id + 1));
     }
 
     private static Code CheckUnsettled(MutationContext c, Session session, ulong? settled)

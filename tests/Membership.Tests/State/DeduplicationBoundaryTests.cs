@@ -1,3 +1,5 @@
+using Membership.State;
+using Membership.Tests.Golden;
 using Xunit;
 
 namespace Membership.Tests.State;
@@ -144,6 +146,20 @@ public sealed class DeduplicationBoundaryTests
         local.Send(Renewal(local, new(1, 2)) with { Settled = 1 });
 
         Assert.Equal(Code.Ok, local.Send(Request(Alice, new(2, 1))).Code);
+    }
+
+    // A retry with the same request id reveals the join key again.
+    [Theory]
+    [InlineData(StateVersions.Repetitions)]
+    [InlineData(MembershipState.NewestVersion)]
+    public void The_events_of_a_transaction_that_creates_a_join_key_hide_its_request_id(uint version)
+    {
+        var local = new LocalState(version: version);
+        local.Register(1);
+        local.Change(new CreateNetwork { Creator = Alice.Node, Name = "ops" });
+        local.Change(new RunTransaction([Write, new CreateJoinKey(new(1), 1, GoldenValues.Verifier(1))]));
+
+        Assert.Equal([0UL, 0UL], local.Events.Select(applied => applied.RequestId!.Value.Client));
     }
 
     private static LocalState Start(Limits? limits = null)

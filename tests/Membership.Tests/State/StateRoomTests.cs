@@ -98,7 +98,9 @@ public sealed class StateRoomTests
         Assert.Equal([Code.Ok, Code.Overloaded], codes.Distinct());
         Assert.InRange(OutcomeBytes, Limit / 2, (Limit / 2) + 1024);
         _local.Change(new RenewNode(Guest));
-        Assert.Equal(Code.Ok, _local.Send(new Proposal(RequestId.ForKey("kick"), default, Actor.Admin(), new KickMember(Ops, Guest))).Code);
+        var kick = new Proposal(RequestId.ForKey("kick"), default, Actor.Admin(), new KickMember(Ops, Guest));
+        Assert.Equal(Code.Ok, _local.Send(kick).Code);
+        Assert.True(_local.Send(kick).Repeated);
         _local.Pass(5 * 60_000);
         Assert.InRange(Bytes + OutcomeBytes, 0, Limit / 3);
     }
@@ -124,6 +126,27 @@ public sealed class StateRoomTests
         Assert.Equal(Code.Ok, Send(new KickMember(Ops, Guest), owner).Code);
         _local.Pass(5 * 60_000);
         Assert.Equal(Code.Ok, Send(new RenameNetwork(Ops, "calm"), owner).Code);
+    }
+
+    [Fact]
+    public void A_writer_can_enlarge_a_value_to_exactly_its_quota()
+    {
+        _local.SetLimit(16 * Limit, callerBytesMax: Limits.ValueOverheadBytes + "note".Length + 100);
+        int[] sizes = [90, 100, 101];
+
+        var codes = sizes.Select(size => _local.Send(new SetValue(Owner, "note", new string('x', size)), Actor.ForNode(Owner)).Code);
+
+        Assert.Equal([Code.Ok, Code.Ok, Code.ValuesFull], codes.ToList());
+    }
+
+    [Fact]
+    public void The_join_keys_of_a_network_have_a_quota_that_admins_may_exceed()
+    {
+        _local.SetLimit(Limit);
+        var keys = Enumerable.Range(1, 20).Select(id => new CreateJoinKey(Ops, (uint)id, Golden.GoldenValues.Verifier(1))).ToList();
+
+        Assert.Equal([Code.Ok, Code.TooManyJoinKeys], keys.ConvertAll(key => _local.Send(key, Actor.ForNode(Owner)).Code).Distinct());
+        _local.Change(keys[^1]);
     }
 
     // The limit is that of a container of 256 MB.

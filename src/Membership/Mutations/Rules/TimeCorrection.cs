@@ -29,7 +29,7 @@ internal static class TimeCorrection
         List<NetworkId> networks = [];
         foreach (var member in FindAffectedMembers(c))
         {
-            if (!c.State.TryGetNetwork(member.Network, out var network)) continue;
+            var network = c.State.GetNetwork(member.Network);
             networks.Add(network.Id);
             if (IsOverfull(c, network)) Departure.End(c, network.Id, new(member.Id), InviteRevokeCause.InviterLeft, DepartureCause.Expired);
         }
