@@ -3,13 +3,13 @@ namespace Membership;
 /// <summary>The meaning of a code for its request.</summary>
 public enum CodeKind
 {
-    /// <summary>The request was decided. The replicas store the outcome of a mutation, and return it again when the request is repeated.</summary>
+    /// <summary>The request was decided. The replicas store the outcome of a mutation, and return it again for a retry.</summary>
     Outcome,
 
     /// <summary>This attempt did nothing, because the request or its credential is wrong.</summary>
     Fault,
 
-    /// <summary>This attempt did nothing, because it came at the wrong time, or because there was no room for its outcome.</summary>
+    /// <summary>This attempt did nothing, because it came at the wrong time, or because the deduplication memory was full.</summary>
     Untimely,
 
     /// <summary>This attempt did nothing, because the replica could not serve it. The same request can be sent again.</summary>
@@ -40,25 +40,25 @@ public sealed class CodeRow
     /// <summary>The sentence that explains the code. It never contains input of the caller.</summary>
     public string Text { get; }
 
-    /// <summary>The status of an HTTP answer with this code.</summary>
+    /// <summary>The status of an HTTP response with this code.</summary>
     public int HttpStatus { get; }
 
     /// <summary>The rule behind the code, and what a program can do about it.</summary>
     public string Remedy { get; }
 
-    /// <summary>The remedy in the commands and flags of the tool.</summary>
+    /// <summary>The remedy in terms of CLI commands and flags.</summary>
     public string Advice { get; }
 
     /// <summary>The meaning of the code for its request.</summary>
     public CodeKind Kind { get; }
 
-    /// <summary>True when the code is the outcome of the request. After another code, an earlier attempt without an answer may still have succeeded.</summary>
+    /// <summary>True when the code is the outcome of the request. After another code, an earlier attempt that got no response may have succeeded.</summary>
     public bool IsOutcome => Kind == CodeKind.Outcome;
 
     /// <summary>True when this attempt did nothing, and the same request can be sent again.</summary>
     public bool MayRetry => Kind == CodeKind.Busy;
 
-    /// <summary>True when the sender pays for the answer from its budget of refusals.</summary>
+    /// <summary>True when the response counts against the sender's rate limit for rejected requests.</summary>
     public bool IsCharged { get; internal init; }
 
     /// <summary>True when the time of the request is too far from cluster time.</summary>
