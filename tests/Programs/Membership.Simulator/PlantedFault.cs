@@ -188,7 +188,7 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         ],
         ["AccessEndsProperties"] =
         [
-            new("rule: a guest saves its tokens by leaving", "Membership/Legacy/Version12Tokens.cs", "Guest.EndOfActor(c, network)", "!ON && ..."),
+            new("rule: a guest saves its tokens by leaving", "Membership/Mutations/Rules/MemberTokens.cs", "Guest.EndOf(c, network, node)", "!ON && ..."),
         ],
         ["NodeExpiryProperties"] =
         [
