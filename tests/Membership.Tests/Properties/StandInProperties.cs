@@ -21,6 +21,23 @@ public sealed class StandInProperties(ITestOutputHelper output) : HistoryPropert
         },
         ("a live node has an expired membership that waits for the sweep", step => ExpiredMembers(step.Before).Any()));
 
+    [Fact]
+    public void A_network_that_lost_its_owner_in_version_12_can_be_repaired_after_the_upgrade()
+    {
+        Request[] revive = [Request.RotateKey("bob", "key8"), Request.Register("key8"), Request.SetMemberExpiry("ops", "@1", Expiry.Never)];
+        var broken = History.Of(
+            Limits.Production,
+            [
+                new Upgrade(12), Request.Register("ann"), Request.Register("bob"), Request.Create("ops", "ann", JoinRule.Open, enterprise: true),
+                Request.Join("ops", "bob"), Request.SetMemberExpiry("ops", "bob", TimeSpan.FromHours(1)), new Advance(7_200_000), Request.Deregister("ann"),
+                Request.Transaction(Request.Admin, [], revive), new Upgrade(MembershipState.NewestVersion),
+            ]);
+
+        Assert.NotEmpty(Invariants.Check(broken.State));
+        Assert.Empty(Invariants.Check(broken.Then(Request.Transfer("ops", "bob")).State));
+        Assert.Empty(Invariants.Check(broken.Then(Request.Kick("ops", "bob")).State));
+    }
+
     private static void Compare(History history, StoredMember member)
     {
         var (network, node) = (history.Names.Of(member.Network), history.Names.Of(member.Node));
@@ -32,7 +49,7 @@ public sealed class StandInProperties(ITestOutputHelper output) : HistoryPropert
                 // A condition on the node's value names the membership by id, also for the commands that only take a key.
                 var expected = history.Then(Request.Transaction(Request.Admin, [new(ConditionKind.Absent, new(network, node), "unused")], [.. steps, byId]));
                 var actual = history.Then(Request.Transaction(Request.Admin, [], [.. steps, byKey]));
-                Assert.Null(actual.Failure);
+                Assert.Null(actual.Then(new Upgrade(MembershipState.NewestVersion)).Then(Request.SetMember(network, node, Role.Owner)).Failure);
                 if (history.State.Version < StateVersions.RotatedKeysInTransactions) continue;
 
                 Assert.Equal(expected.Steps[^1].Outcomes[0].Code, actual.Steps[^1].Outcomes[0].Code);

@@ -26,9 +26,9 @@ internal static class RoleChange
     /// <returns>The former owner.</returns>
     public static NodeId Transfer(MutationContext c, NetworkId network, NodeId node, in Member member)
     {
-        if (c.StateVersion <= 12 && Version12Ownership.TryClaim(c, network, node, member)) return NodeId.Nobody;
+        // This has no version check, because a network that lost its owner in version 12 still has none after the upgrade.
+        if (Version12Ownership.TryClaim(c, network, node, member)) return NodeId.Nobody;
 
-        // A network with members has an owner (I1).
         var oldOwner = c.State.Tables.Owners.Get(network);
         var old = c.State.GetMember(network, oldOwner);
         c.State.ChangeMember(network, oldOwner, old with { Role = Role.Admin });
