@@ -23,7 +23,7 @@ find . -name '*.md' ! -path './artifacts/*' ! -path '*/node_modules/*' ! -path '
     [ ! -f "$target" ] || cp --parents "$target" "$source"
   done
 done
-cp src/site/{docfx.json,filter.yml,toc.yml} "$source"
+cp -r src/site/{docfx.json,filter.yml,template,toc.yml} "$source"
 cp src/site/api.md "$source/api/index.md"
 
 # Each line has the old path of a page, and its new address.

@@ -1,0 +1,4 @@
+export default {
+  // Blocks without a language are commands or output. Guessing one colours random words.
+  configureHljs: hljs => hljs.configure({ languages: ["plaintext"] }),
+};
