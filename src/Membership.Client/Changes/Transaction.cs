@@ -26,7 +26,7 @@ public sealed class Transaction
     /// <summary>The number of steps. It is also the index of the next step, which <see cref="Rejected{T}.Step"/> can name.</summary>
     public int Count => _steps.Count;
 
-    /// <summary>Adds a condition. It is checked before the first step, so it cannot name a stand-in.</summary>
+    /// <summary>Adds a condition. It is checked before the first step, so it cannot name a placeholder.</summary>
     public Transaction Require(Condition condition)
     {
         ArgumentNullException.ThrowIfNull(condition);
@@ -36,7 +36,7 @@ public sealed class Transaction
 
     /// <summary>Registers a node by its public key. For a known key, the later steps change the existing node: see <see cref="RegisterNewNode"/>.</summary>
     /// <returns>
-    /// A stand-in, which works only as an argument of later steps of this transaction. It is not the node's number, so do not store it or derive anything
+    /// A placeholder, which works only as an argument of later steps of this transaction. It is not the node's number, so do not store it or derive anything
     /// from it. <see cref="TransactionResult.IdOf(NodeId)"/> returns the number.
     /// </returns>
     public NodeId RegisterNode(PublicKey key, string? externalId = null) => AddNode(NodeCommands.RegisterNode.With((key, externalId, false)));
@@ -50,7 +50,7 @@ public sealed class Transaction
     /// The later steps also run for a member that has enrolled in this network before, even if its join key is not valid. A proof that is two minutes old
     /// gives <c>request_expired</c>, and one that is a minute ahead gives <c>request_from_future</c>.
     /// </remarks>
-    /// <returns>A stand-in for the node, as <see cref="RegisterNode"/> returns it, and the network of the join key.</returns>
+    /// <returns>A placeholder for the node, as <see cref="RegisterNode"/> returns it, and the network of the join key.</returns>
     public (NodeId Node, NetworkId Network) EnrolNode(Enrolment enrolment)
     {
         // The body of a stranger's request may lack fields. This must give a rejection, not an exception.
@@ -60,7 +60,7 @@ public sealed class Transaction
     }
 
     /// <summary>Creates a network.</summary>
-    /// <returns>A stand-in for later steps of this transaction. <see cref="TransactionResult.IdOf(NetworkRef)"/> returns its id.</returns>
+    /// <returns>A placeholder for later steps of this transaction. <see cref="TransactionResult.IdOf(NetworkRef)"/> returns its id.</returns>
     public NetworkRef CreateNetwork(NewNetwork network) => new() { Step = Add(NetworkCommands.CreateNetwork.With(Required(network))).Count - 1, Tag = _tag };
 
     /// <summary>Replaces the key of an existing node. Do not dispose the key before the transaction is sent.</summary>
@@ -170,7 +170,7 @@ public sealed class Transaction
     /// <summary>Suspends a node in all its networks, or resumes it.</summary>
     public Transaction SetNodeSuspended(NodeId node, bool suspended) => Add(NodeCommands.SetNodeSuspended.With((node, suspended)));
 
-    /// <summary>Generates a join key. The answer of the step shows it.</summary>
+    /// <summary>Generates a join key. The result of the step shows it.</summary>
     public Transaction CreateJoinKey(NetworkRef network, NewJoinKey key) => Add(JoinCommands.CreateJoinKey.With((network, Copy(key))));
 
     /// <summary>Removes a join key.</summary>
@@ -200,7 +200,7 @@ public sealed class Transaction
     /// <summary>Removes a value.</summary>
     public Transaction RemoveValue(ScopeRef scope, string name) => Add(ValueCommands.RemoveValue.With((scope, Required(name))));
 
-    /// <summary>Gives a node or a member a free number of a range, unless it has one. The answer of the step is an <see cref="AllocatedValue"/>.</summary>
+    /// <summary>Gives a node or a member a free number of a range, unless it has one. The result of the step is an <see cref="AllocatedValue"/>.</summary>
     public Transaction AllocateValue(ScopeRef scope, string name, uint first, uint last) =>
         Add(ValueCommands.AllocateValue.With((scope, Required(name), first, last)));
 

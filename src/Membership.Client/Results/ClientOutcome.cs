@@ -3,7 +3,7 @@ using Membership.Protocol.Commands;
 namespace Membership.Client;
 
 /// <summary>The outcome of a request: always a <see cref="Done{T}"/>, a <see cref="Rejected{T}"/> or an <see cref="Unknown{T}"/>.</summary>
-/// <typeparam name="T">The type of a successful answer.</typeparam>
+/// <typeparam name="T">The type of a successful result.</typeparam>
 /// <remarks>Immutable and thread-safe.</remarks>
 public abstract class ClientOutcome<T>
 {
@@ -22,7 +22,7 @@ public abstract class ClientOutcome<T>
     public ulong Revision => this is Done<T> done ? done.Revision : 0;
 
     /// <summary>
-    /// The age of the state from which a reader (a non-voting replica) answered a stale query. With an age of 2 s, the answer contains every change that was
+    /// The age of the state from which a reader (a non-voting replica) answered a stale query. With an age of 2 s, the result contains every change that was
     /// acknowledged more than 2 s ago. Null for all other outcomes.
     /// </summary>
     public TimeSpan? Age { get; internal init; }
@@ -34,7 +34,7 @@ public abstract class ClientOutcome<T>
 
     private protected virtual object? Content => null;
 
-    /// <summary>Returns the answer of a successful request.</summary>
+    /// <summary>Returns the result of a successful request.</summary>
     /// <exception cref="MembershipRequestException">The request was rejected, or its outcome is unknown.</exception>
     public abstract T Require();
 
@@ -50,7 +50,7 @@ public abstract class ClientOutcome<T>
 }
 
 /// <summary>The request succeeded. If the request was a mutation, a majority of the replicas have stored it on disk.</summary>
-/// <typeparam name="T">The type of the answer.</typeparam>
+/// <typeparam name="T">The type of the result.</typeparam>
 public sealed class Done<T> : ClientOutcome<T>
 {
     internal Done(T answer, ulong revision, SentMutation<T>? sent)
@@ -60,7 +60,7 @@ public sealed class Done<T> : ClientOutcome<T>
         Revision = revision;
     }
 
-    /// <summary>The answer.</summary>
+    /// <summary>The result.</summary>
     public T Answer { get; }
 
     /// <summary>The revision of the mutation, or of the state that answered the query.</summary>
@@ -74,12 +74,12 @@ public sealed class Done<T> : ClientOutcome<T>
     /// <inheritdoc/>
     public override T Require() => Answer;
 
-    /// <summary>Returns the revision and the answer.</summary>
+    /// <summary>Returns the revision and the result.</summary>
     public override string ToString() => $"done at revision {Revision}: {ResultContent.Print(Answer)}";
 }
 
 /// <summary>The request changed nothing. <see cref="MayRetry"/> tells whether a new request can succeed.</summary>
-/// <typeparam name="T">The type of a successful answer.</typeparam>
+/// <typeparam name="T">The type of a successful result.</typeparam>
 public sealed class Rejected<T> : ClientOutcome<T>
 {
     internal Rejected(Rejection reason, SentMutation<T>? sent)
@@ -104,13 +104,13 @@ public sealed class Rejected<T> : ClientOutcome<T>
     public int? Condition => Reason.Condition;
 
     /// <summary>
-    /// With <see cref="Membership.Code.RoleRequired"/>: the expiry of the guest whose change would have given access beyond it. Null for other refusals, and
+    /// With <see cref="Membership.Code.RoleRequired"/>: the expiry of the guest whose change would have given access beyond it. Null for other errors, and
     /// before state version 12.
     /// </summary>
     public DateTimeOffset? ExpiresAt => Reason.ExpiresAt;
 
     /// <summary>
-    /// True when no replica could serve the request within the time limit. The code is then <c>not_leader</c>, <c>unavailable</c>, <c>overloaded</c> or
+    /// True when no replica could serve the request before the timeout. The code is then <c>not_leader</c>, <c>unavailable</c>, <c>overloaded</c> or
     /// <c>rate_limited</c>. The same request can be sent again.
     /// </summary>
     public bool MayRetry => Reason.MayRetry;
@@ -133,7 +133,7 @@ public sealed class Rejected<T> : ClientOutcome<T>
 /// The mutation was sent, but no response arrived in time. It took effect either once or not at all. To find out, call
 /// <see cref="MembershipClient.RepeatAsync"/>, which sends the mutation again under the same request id. Alternatively, read the state.
 /// </summary>
-/// <typeparam name="T">The type of a successful answer.</typeparam>
+/// <typeparam name="T">The type of a successful result.</typeparam>
 public sealed class Unknown<T> : ClientOutcome<T>
 {
     internal Unknown(SentMutation<T>? sent)

@@ -3,7 +3,7 @@ using Membership.Protocol.Answers;
 namespace Membership.Client;
 
 /// <summary>
-/// Thrown when a caller requires an answer and the request did not succeed: by <see cref="ClientOutcome{T}.Require"/> and by the methods that
+/// Thrown when a caller requires a result and the request did not succeed: by <see cref="ClientOutcome{T}.Require"/> and by the methods that
 /// enumerate lists and events.
 /// </summary>
 /// <remarks>May I retry? See <see cref="MayRetry"/>.</remarks>
@@ -76,7 +76,7 @@ internal sealed record Rejection(Code? Code, string? CodeName, string? Field)
     /// <summary>The index of the failed condition of a transaction.</summary>
     public int? Condition { get; init; }
 
-    /// <summary>The expiry of a refused guest.</summary>
+    /// <summary>The expiry of the guest whose request was rejected.</summary>
     public DateTimeOffset? ExpiresAt { get; init; }
 
     /// <inheritdoc cref="ErrorAnswer.RetryAfter"/>
@@ -95,7 +95,7 @@ internal sealed record Rejection(Code? Code, string? CodeName, string? Field)
 
     public bool MayRetry => Code.Row().MayRetry;
 
-    /// <summary>True when another attempt of the same request may have another answer.</summary>
+    /// <summary>True when another attempt of the same request may have another result.</summary>
     public bool IsTransient => Code.Row().Kind is CodeKind.Busy or CodeKind.Unknown;
 
     public static Rejection From(Answer answer) => new(answer.Code, answer.CodeName, answer.Field)
