@@ -224,7 +224,7 @@ public static class CodeTable
             "The replicas must be running and caught up, and a new one needs an empty data folder: check their status.",
             "check that the replica runs; to be added, it also needs an empty data folder"),
         new(Code.ChangeInProgress, "change_in_progress", Outcome, 409, "cannot: another change of the cluster is in progress",
-            "The cluster changes one replica at a time: wait, and try again.",
+            "Another replica change or signing key rotation is still in progress: wait, and try again.",
             "wait and try again; see 'membership peers'"),
         new(Code.TooManyVoters, "too_many_voters", Outcome, 409, "too many voters: remove one first",
             "A cluster has one to five voters and up to 100 readers: add or remove another replica first.",
