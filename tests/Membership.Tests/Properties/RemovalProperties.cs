@@ -68,10 +68,28 @@ public sealed class RemovalProperties(ITestOutputHelper output) : HistoryPropert
     [SeededProperty(100)]
     public Property A_lapsed_lease_and_a_cleanup_make_no_removal() => AfterEveryStep(
         Fleet.Histories,
-        step => Assert.All(Lapsed(step), pair => Assert.Null(RemovalOf(step.After, pair))),
+        step => Assert.All(Lapsed(step), pair => AssertNoRemovalExceptKeptExpiry(step, pair)),
         ("a lease lapses", step => !step.Sent<DeregisterNode>().Any() && Lapsed(step).Any()),
         ("a cleanup deregisters a machine", step => step.Sent<DeregisterNode>().Any() && Lapsed(step).Any()),
         ("the key has given an expiry", step => Lapsed(step).Any(pair => step.Before.Member(Net, NodeOf(step.Before, pair))!.IsTemporary)));
+
+    // A key's expiry can hide a later one that a caller set before the machine's last departure. Only that date may block the machine.
+    private static void AssertNoRemovalExceptKeptExpiry(Step step, PublicKey pair)
+    {
+        if (RemovalOf(step.After, pair) is not { } removal) return;
+        Assert.True(step.Before.Member(Net, NodeOf(step.Before, pair))!.IsTemporary, $"'{step}' leaves {removal}.");
+        Assert.Equal(RemovalCause.Expired, removal.Cause);
+        Assert.NotNull(removal.RefusedFrom);
+        Assert.Contains(removal.RefusedFrom, step.Earlier.Steps.Select(earlier => ExpirySetByCaller(earlier, pair)));
+    }
+
+    private static long? ExpirySetByCaller(Step step, PublicKey pair)
+    {
+        var node = NodeOf(step.After, pair);
+        if (step.Had<SetMemberExpiry>(Code.Ok, set => set.Target == node)) return step.After.Member(Net, node)!.OwnExpiresAt;
+        if (!step.Had<SetNodeExpiry>(Code.Ok, set => set.Node == node)) return null;
+        return step.Emitted<NodeExpirySet>().LastOrDefault()?.ExpiresAt * 1000L;
+    }
 
     /// <summary>Returns the pairs of the members whose nodes end by a lease or a cleanup, unless another expiry has passed or was set by a caller.</summary>
     private static IEnumerable<PublicKey> Lapsed(Step step) =>
