@@ -34,6 +34,9 @@ internal sealed class MemberTable
     {
         var different = RowsOf(state).ToHashSet();
         different.SymmetricExceptWith(_rows);
+
+        // During a hold, queries hide an expired member. Its row may stay until the sweep emits the event.
+        if (state.HoldsRecords) different.RemoveWhere(row => state.Tables.Ends.IsExpired(row.Network, row.Node));
         if (different.Count > 0) throw new ViolationException($"The subscriber's table and the state differ in {string.Join(", ", different.Order())}.");
     }
 
