@@ -37,13 +37,19 @@ public sealed class CopyingTests
     [Fact]
     public void A_state_that_a_reader_keeps_is_copied() => Assert.InRange(GrowthAfter(() => _ = _store.Current), 1.3, 20);
 
-    // Returns the bytes that changes allocate after an action, divided by the most before it. The audit trail needs a new page now and then.
+    // Returns the bytes that changes allocate after an action, divided by those without it.
     private double GrowthAfter(Action action)
     {
-        var before = Enumerable.Range(0, 8).Max(_ => ChangeEverywhere());
-        action();
-        return (double)ChangeEverywhere() / before;
+        var before = MinimumAfter(() => { });
+        return (double)MinimumAfter(action) / before;
     }
+
+    // About every second entry also allocates a page of the audit trail, which the minimum leaves out.
+    private long MinimumAfter(Action action) => Enumerable.Range(0, 8).Min(_ =>
+    {
+        action();
+        return ChangeEverywhere();
+    });
 
     private long ChangeEverywhere()
     {
