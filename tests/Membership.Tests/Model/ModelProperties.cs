@@ -52,6 +52,13 @@ public sealed class ModelProperties(ITestOutputHelper output) : SeededProperties
             EquivalenceRun.Compare(new(History.Of(limits, history.Commands)), new());
         });
 
+    [SeededProperty(50, cost: 10)]
+    public Property The_state_machine_matches_the_model_for_allocations() => Prop.ForAll(AllocationLogs.All, log =>
+    {
+        var hits = new HitTable();
+        Verify(() => EquivalenceRun.Compare(log, hits), () => AllocationLogs.HardOutcomes.Select(outcome => (outcome, hits.Count("allocate_value", outcome))));
+    });
+
     // The shrinker creates logs that the generators rarely do. If the model differed on such a log, a real fault would shrink to this unrelated difference.
     [SeededProperty(10)]
     public Property The_model_also_matches_the_logs_that_the_shrinker_tries() => Prop.ForAll(Logs.Of(60), log =>
@@ -73,13 +80,6 @@ public sealed class SpecPairTests(ITestOutputHelper output)
     private const int LogsMax = 8_000;
     private const int LogsOfRound = 250;
 
-    // Nearly all generated unique values are numbers.
-    private static readonly Command[] AllocationBesideText =
-    [
-        new Upgrade(StateVersions.PeerRules), Request.Register("n1"), Request.Declare("host", unique: true),
-        Request.SetValue(new(Node: "n1"), "host", "text"), Request.Allocate(new(Node: "n1"), "host", 1, 3),
-    ];
-
     [Fact]
     public void The_comparison_with_the_model_reaches_every_pair_of_the_specification()
     {
@@ -88,18 +88,19 @@ public sealed class SpecPairTests(ITestOutputHelper output)
         var config = Config.QuickThrowOnFailure.WithMaxTest(LogsOfRound).WithQuietOnSuccess(true);
         var comparison = Prop.ForAll(Logs.Of(200), log => EquivalenceRun.Compare(log, hits));
         output.WriteLine(Seed.Repeat(GetType()));
-        EquivalenceRun.Compare(new(History.Of(AllocationBesideText)), hits);
-        Assert.Contains(("allocate_value", "value_invalid"), hits.Pairs);
+        Prop.ForAll(AllocationLogs.All, log => EquivalenceRun.Compare(log, hits)).Check(NextRound());
 
         var logs = 0;
         while (logs < LogsMax)
         {
-            comparison.Check(config.WithReplay((ulong)seeds.NextInt64(), SeededPropertyAttribute.Gamma));
+            comparison.Check(NextRound());
             logs += LogsOfRound;
             if (logs >= LogsMin && !SpecPairs.Required.Except(hits.Pairs).Any()) break;
         }
 
         output.WriteLine($"{logs} logs\n{hits}");
         Assert.Empty(SpecPairs.Required.Except(hits.Pairs));
+
+        Config NextRound() => config.WithReplay((ulong)seeds.NextInt64(), SeededPropertyAttribute.Gamma);
     }
 }
