@@ -13,7 +13,8 @@ public sealed class DeliberateDifferencesTests(SharedReplica shared)
     private readonly RegistryClient _client = shared.Host.Client();
     private readonly RegistryClient _stock = shared.Host.Client(RegistryOptions.PilotCompatible());
 
-    [Difference("Role checks of releases before August 2026 trust a `node_id` that nobody signed. Later releases require a signature, but its text has no time")]
+    [Difference("Role checks of releases before August 2026 trust a `node_id` that nobody signed. "
+        + "Later releases require a signature, but the signed string has no timestamp")]
     [Fact]
     public async Task A_role_always_needs_a_signature_or_token()
     {

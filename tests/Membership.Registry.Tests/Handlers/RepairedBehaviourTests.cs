@@ -233,7 +233,7 @@ public sealed class RepairedBehaviourTests(SharedReplica shared)
         Refused(Code.NodeNotFound, await _client.AdminAsync("join_network", join));
     }
 
-    [Difference("The answers to joining and accepting have few fields")]
+    [Difference("Responses to joining and accepting have few fields")]
     [Fact]
     public async Task Join_and_accept_return_the_documents_of_the_network()
     {
