@@ -35,6 +35,15 @@ public sealed class IsolationProperties(ITestOutputHelper output)
             Prop.ForAll(Arb.From(floods, Halves), all => Task.Run(() => RunAsync(entrance, all)).GetAwaiter().GetResult()));
     }
 
+    // No session expires between these floods, so idempotency keys, enrolments and deletions hold memory together.
+    [FactNeeding(Needs.SecondLoopback)]
+    public Task A_neighbour_is_served_after_consecutive_floods_of_deduplication_memory() => RunAsync(
+        TenantWorld.Tcp,
+        [
+            new("watch_peers", 305867837), new("withdraw_join_request", 13838568), new("list_removals", 499614052), new("enrol_node", 468269414),
+            new("create_network", 111103550), new("watch", 602651089), new("cluster_transfer", 798973360), new("kick_member", 513861873),
+        ]);
+
     private static IEnumerable<Flood[]> Halves(Flood[] floods) => floods.Length < 2 ? [] : [floods[(floods.Length / 2)..], floods[..(floods.Length / 2)]];
 
     private async Task RunAsync(string entrance, Flood[] floods)

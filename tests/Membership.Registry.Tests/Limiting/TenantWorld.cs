@@ -27,12 +27,14 @@ internal sealed class TenantWorld(string entrance, ReplicaHost host, ServedAppli
     private const int Wave = 8;
     private const int WavesMax = 80;
     private const int FormsTried = 24;
+    private const int FloodsPerNeighbour = 3;
 
     private readonly RegistryClient _admin = host.Client();
     private readonly OwnEndpoint _own = new(web.Services.GetRequiredService<RegistryHandlers>());
     private readonly List<EntranceClient> _open = [];
     private readonly HashSet<string> _writers = [];
     private readonly HashSet<string> _harms = [];
+    private int _floods;
     private ulong _lastId = 1;
     private ulong _exported = host.Replica.State.LastAuditNumber;
 
@@ -97,6 +99,8 @@ internal sealed class TenantWorld(string entrance, ReplicaHost host, ServedAppli
     public async Task<(string Sent, IReadOnlyCollection<string> Harms)> SufferAsync(Flood flood)
     {
         _harms.Clear();
+        if (_floods > 0 && _floods % FloodsPerNeighbour == 0) await ReplaceNeighbourAsync();
+        _floods++;
         if (entrance == Enrolment && flood.Pick("enrols", true, false)) flood = flood with { Command = "enrol_node" };
 
         // Most random requests are rejected. So the tenant usually looks for a form that the replica accepts.
@@ -198,6 +202,17 @@ internal sealed class TenantWorld(string entrance, ReplicaHost host, ServedAppli
         _open.ForEach(client => client.Dispose());
         _open.Clear();
         if (wereHeld) await Wait.UntilAsync(() => web.Services.GetRequiredService<RegistryServer>().ConnectionCount == 0, "the end of the connections");
+    }
+
+    // While the clock stands still, the neighbour's sessions pile up until they fill its own share of this small state.
+    // Moving the clock would also release the tenant's sessions, so another node takes over instead.
+    private async Task ReplaceNeighbourAsync()
+    {
+        neighbour = await _admin.RegisterAsync();
+        tenant = tenant with { ForeignNode = neighbour.Id };
+        Ok(await _admin.AdminAsync("set_node_ephemeral", ("node_id", neighbour.Id), ("lifetime_s", 3_600)));
+        Ok(await _admin.AdminAsync("set_member", ("network_id", tenant.ForeignNetwork), ("target_node_id", neighbour.Id), ("role", "member")));
+        Ok(await _admin.AdminAsync("transfer_ownership", ("network_id", tenant.ForeignNetwork), ("new_owner_id", neighbour.Id)));
     }
 
     // Each request has a new client, as each call of the command line has.
