@@ -23,7 +23,7 @@ check() { record check "$@"; }
 beside() { { output=$("$@" 2>&1); printf '%s\n' "$output"; } & }
 
 # A test that hangs ends the run of its project, and the output names it.
-tests() { dotnet test --nologo --logger trx --results-directory "$results" --blame-hang-timeout 15m --blame-hang-dump-type none "$@"; }
+tests() { dotnet test --nologo --logger trx --results-directory "$results" --blame-hang-timeout "${hang_timeout:-15m}" --blame-hang-dump-type none "$@"; }
 
 # Runs "dotnet build", "pack" or "publish". The stage "test" runs the analyzers.
 compile() { dotnet "$@" --nologo -v q -p:RunAnalyzers=false; }

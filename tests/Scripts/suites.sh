@@ -47,7 +47,8 @@ run_suite() (
 
 # Builds and runs these suites as steps of a stage.
 try_suites() {
-  local suite
+  # At these sizes, a single property can run for more than 15 minutes.
+  local suite hang_timeout=45m
   compile build -c Release
   for suite; do step "$suite" run_suite "$suite" tests; done
 }
