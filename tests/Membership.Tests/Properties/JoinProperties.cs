@@ -47,19 +47,26 @@ public sealed class JoinProperties(ITestOutputHelper output) : LifetimePropertie
         ("a key that has ended is shown", step => step is { Mutation: JoinWithKey join, Code: Code.JoinTokenInvalid } && KeyOf(step.Before, join) is null));
 
     [SeededProperty(40)]
-    public Property A_key_for_enrolment_admits_a_node_again_only_after_a_lift_and_no_other_key_registers_one() => ForEveryLog(
+    public Property A_key_for_enrolment_admits_a_node_again_only_after_a_lift_or_time_correction_and_no_other_key_registers_one() => ForEveryLog(
         steps =>
         {
             // The nodes of each key that enrols; null for another key.
             var admitted = new Dictionary<(NetworkId, uint), HashSet<NodeId>?>();
+            var expiredAt = new Dictionary<(NetworkId, NodeId), long>();
             foreach (var step in steps)
             {
                 foreach (var happened in step.Emitted<Event>())
                 {
                     if (happened is JoinKeyCreated key) admitted[(key.Network, key.KeyId)] = key.Enrols ? [] : null;
                     if (happened is RemovalLifted lifted) Forget(lifted.Network, new CredentialRecords(step.After).FindNode(lifted.PublicKey) ?? default);
-                    if (happened is not NetworkJoined { KeyId: { } id } join) continue;
-                    Assert.True(admitted[(join.Network, id)]?.Add(join.Node) ?? step.Mutation is not EnrolNode, $"Key {id} must not admit node {join.Node}.");
+                    if (happened is NetworkLeft { Cause: DepartureCause.Expired } left) expiredAt[(left.Network, left.Node)] = LatestTimeOf(step);
+                    if (happened is not NetworkJoined join) continue;
+
+                    var isRevived = expiredAt.Remove((join.Network, join.Node), out var time) && ExpiresBy(step.After, join, time);
+                    if (join.KeyId is not { } id) continue;
+                    var isFirst = admitted[(join.Network, id)]?.Add(join.Node);
+                    if (isFirst is null) Assert.IsNotType<EnrolNode>(step.Mutation);
+                    else Assert.True(isFirst.Value || isRevived, $"Key {id} must not admit node {join.Node}.");
                 }
 
                 if (step is { Mutation: EnrolNode, Applied.Outcomes: [{ IsOk: false }] })
@@ -91,6 +98,12 @@ public sealed class JoinProperties(ITestOutputHelper output) : LifetimePropertie
         ("a request is one too many", step => step.Code == Code.TooManyJoinRequests),
         ("a request expires", step => step.Emitted<JoinRequestRemoved>().Any(request => request.Cause == JoinRequestCause.Expired)),
         ("a request is approved", step => step.Emitted<JoinRequestRemoved>().Any(request => request.Cause == JoinRequestCause.Approved)));
+
+    // An entry can sweep expired members and then set cluster time back.
+    private static long LatestTimeOf(LogStep step) => Math.Max(step.Before.ClusterTime, step.After.ClusterTime);
+
+    // A live member can expire by a time that the log has already reached only if cluster time was set back. It then gains no time by returning.
+    private static bool ExpiresBy(MembershipState state, NetworkJoined join, long time) => state.Member(join.Network, join.Node)?.OwnExpiresAt <= time;
 
     private static JoinKeyAnswer? KeyOf(MembershipState state, JoinWithKey join) =>
         state.AsAdmin().ListJoinKeys(join.Network).Answer?.FirstOrDefault(key => key.Id == join.KeyId);
