@@ -58,7 +58,8 @@ internal sealed class OrdinaryDay : IAsyncDisposable
     /// <summary>The greatest use of a shared room of the state so far.</summary>
     public RoomUse FullestRoom { get; private set; }
 
-    public static async Task<OrdinaryDay> StartAsync(int machines, uint? heldVersion = null)
+    /// <summary>Starts a cluster whose state size limit is sized for <paramref name="sizedFor"/> machines, or by default for the whole fleet.</summary>
+    public static async Task<OrdinaryDay> StartAsync(int machines, uint? heldVersion = null, int? sizedFor = null)
     {
         var day = new OrdinaryDay(await MembershipTestCluster.StartAsync(3, new() { ConfigureReplica = Configure }));
         await day.PrepareAsync(machines);
@@ -66,7 +67,7 @@ internal sealed class OrdinaryDay : IAsyncDisposable
 
         void Configure(MembershipReplicaOptions options)
         {
-            options.StateBytesMax = Container.StateBytes * machines / FullFleet;
+            options.StateBytesMax = Container.StateBytes * (sizedFor ?? machines) / FullFleet;
             options.HoldStateVersion = heldVersion;
         }
     }
