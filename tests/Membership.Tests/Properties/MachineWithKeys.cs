@@ -132,7 +132,9 @@ internal sealed class MachineWithKeys(MachineWithKeys.Setting setting)
     private void NoteAdmission()
     {
         _isAdjusted = false;
-        if (!HasFormerRules) _barred.Clear();
+
+        // Readmission ends a kick. In state version 11, the old keys still reject this node, but the machine's next node may use them.
+        _barred.ExceptWith(KeysOfRemoval());
     }
 
     private uint? UsesOf(uint id) => Tables.Joins.Keys.TryGetValue(new(Net, id), out var key) ? key.Used : null;
