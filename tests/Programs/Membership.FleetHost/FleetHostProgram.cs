@@ -1,7 +1,10 @@
+using System.Security.Claims;
+using System.Text.Json.Nodes;
 using Membership.Client;
 using Membership.Replication;
 using Membership.Web;
 using Microsoft.AspNetCore.HttpOverrides;
+using Microsoft.AspNetCore.Mvc;
 
 namespace Membership.FleetHost;
 
@@ -17,6 +20,8 @@ internal static class FleetHostProgram
         builder.Services.AddSingleton<TimeProvider>(new OffsetClock { Offset = builder.Configuration.GetValue<TimeSpan>("ClockOffset") });
         builder.Services.AddMembership(builder.Configuration);
         builder.Services.AddAuthorization().AddAuthentication().AddNodeSignatures(_ => { });
+        if (builder.Configuration.GetValue<bool>("LimitsConnections"))
+            builder.WebHost.ConfigureKestrel(kestrel => kestrel.ConfigureEndpointDefaults(listen => listen.UseMembershipLimits()));
         await using var app = builder.Build();
         app.UseForwardedHeaders(new() { ForwardedHeaders = ForwardedHeaders.XForwardedFor | ForwardedHeaders.XForwardedProto });
         app.UseAuthentication();
@@ -31,8 +36,12 @@ internal static class FleetHostProgram
             TypedResults.Ok((await machine.EnrolAsync((change, node, _) => change.SetValue(node, Endpoint, NewEndpoint()))).Node));
 
         // The signature check itself renews the lease.
-        routes.MapPost("/signed", () => "")
+        var signed = routes.MapGroup("")
             .RequireAuthorization(policy => policy.AddAuthenticationSchemes(NodeSignatureOptions.Scheme).RequireAuthenticatedUser());
+        signed.MapPost("/signed", () => "");
+        signed.MapPost("/endpoint", ([FromBody] string endpoint, ClaimsPrincipal user) =>
+            RequireAsync(membership.SetValueAsync(user.GetNode(), Endpoint, endpoint)));
+        routes.MapMembershipPeers("/peers", [Endpoint], peer => new JsonObject { ["node"] = peer.Node.Value, [Endpoint] = $"{peer.ValueOf(Endpoint)}" });
         routes.MapPost("/renew/{node}", (NodeId node) => RequireAsync(As(node).RenewNodeAsync(node)));
         routes.MapPost("/publish/{node}", (NodeId node) => RequireAsync(As(node).SetValueAsync(node, Endpoint, NewEndpoint())));
         routes.MapPost("/join/{node}", (NodeId node, string key, IHostApplicationLifetime host) =>

@@ -3,18 +3,29 @@ using Membership.Replication;
 
 namespace Membership.FleetHost;
 
-/// <summary>The memory that a host uses.</summary>
+/// <summary>The resources that a host uses.</summary>
 /// <param name="Resident">The resident bytes, without the pages of files, which the kernel can reclaim.</param>
 /// <param name="Allocated">The bytes allocated since the process started.</param>
 /// <param name="StatePercent">The state size, as a percentage of its limit.</param>
 /// <param name="DeduplicationPercent">The deduplication memory, as a percentage of the budget for nodes.</param>
 internal sealed record HostUsage(long Resident, long Allocated, long StatePercent, long DeduplicationPercent)
 {
+    public long Term { get; init; }
+
+    public long CpuMs { get; init; }
+
+    public long GcPauseMs { get; init; }
+
     public static HostUsage Of(MembershipReplica replica)
     {
         var state = replica.Engine.Store.Summary;
         var limit = Math.Max(1, state.Limit.BytesMax);
-        return new(ReadResident(), GC.GetTotalAllocatedBytes(), 100 * state.Bytes / limit, 200 * state.OutcomeBytes / limit);
+        return new(ReadResident(), GC.GetTotalAllocatedBytes(), 100 * state.Bytes / limit, 200 * state.OutcomeBytes / limit)
+        {
+            Term = replica.Status.Term,
+            CpuMs = (long)Environment.CpuUsage.TotalTime.TotalMilliseconds,
+            GcPauseMs = (long)GC.GetTotalPauseDuration().TotalMilliseconds,
+        };
     }
 
     private static long ReadResident() => File.ReadLines("/proc/self/status")

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using System.Security.Cryptography;
 using Membership.Client;
@@ -29,10 +30,31 @@ internal sealed class Hosts : IAsyncDisposable
     /// <summary>The operator's remote client.</summary>
     public MembershipClient Admin { get; }
 
+    /// <summary>Whether the hosts call <c>UseMembershipLimits</c>.</summary>
+    public bool LimitsConnections { get; init; }
+
     public async Task StartAsync(HostProcess host, bool bootstrap = false, TimeSpan clockError = default)
     {
         Launch(host, bootstrap, clockError);
         await PutInServiceAsync(host);
+    }
+
+    /// <summary>Kills all hosts. They come back five minutes later by their clocks.</summary>
+    public async Task CutPowerAsync()
+    {
+        await Task.WhenAll(All.Select(host => host.KillAsync()));
+        Clock.Offset += TimeSpan.FromMinutes(5);
+        var clock = Stopwatch.StartNew();
+        await Task.WhenAll(All.Select(host => StartAsync(host)));
+        Console.WriteLine($"All hosts served reads {clock.Elapsed.TotalSeconds:0} s after the power came back.");
+    }
+
+    /// <summary>Asks a random host for its status on a new connection, as the CLI does.</summary>
+    public async Task<Response> CheckHealthAsync()
+    {
+        await using var client = Connect(Random.Shared.GetItems(All, 1));
+        var status = await client.GetStatusAsync();
+        return new("", status.IsDone ? null : $"{status.Code}");
     }
 
     public async Task<HostProcess> FindFollowerAsync()
@@ -89,7 +111,7 @@ internal sealed class Hosts : IAsyncDisposable
         host.Serving = host.Process;
     }
 
-    private MembershipClient Connect(HostProcess[] hosts) => new(
+    public MembershipClient Connect(HostProcess[] hosts) => new(
         new() { Cluster = Cluster, Replicas = [.. hosts.Select(host => new ReplicaEndPoint("127.0.0.1", host.Ports.Wire.Port))], TimeProvider = Clock },
         ClientIdentity.AdminToken(_token));
 
@@ -99,7 +121,8 @@ internal sealed class Hosts : IAsyncDisposable
         [
             ChildProcess.Built("Membership.FleetHost"), $"--Urls=http://{host.Http}", $"--ClockOffset={Clock.Offset + clockError}",
             $"--Membership:ClusterId={Cluster}", $"--Membership:ReplicaId={host.Id}", $"--Membership:Bootstrap={bootstrap}",
-            $"--Membership:DataFolder={Path.Combine(_folder, host.Id)}", "--Membership:ElectionTimeoutMinMs=1000", "--Membership:ElectionTimeoutMaxMs=2000",
+            $"--Membership:DataFolder={Path.Combine(_folder, host.Id)}", $"--LimitsConnections={LimitsConnections}",
+            $"--Membership:ElectionTimeoutMinMs={_settings.ElectionMs}", $"--Membership:ElectionTimeoutMaxMs={2 * _settings.ElectionMs}",
             $"--Registry:EndPoint={host.Ports.Wire}", $"--Registry:Secret={_secret}", $"--Registry:AdminTokens:0={_token}",
             "--Logging:LogLevel:Microsoft.Hosting.Lifetime=Information",
             .. All.Select((other, i) => $"--Membership:Replicas:{i}:Id={other.Id}"),
@@ -107,6 +130,11 @@ internal sealed class Hosts : IAsyncDisposable
             .. All.Select((other, i) => $"--Membership:Replicas:{i}:Peer={other.Ports.Peer}"),
         ];
         if (_settings.StateBytes is { } limit) command.Add($"--Membership:StateBytesMax={limit}");
+        if (_settings.HostCpus is { } cpus) command.InsertRange(0, ["taskset", "--cpu-list", cpus]);
+
+        // Over TCP, all machines have the loopback address.
+        if (_settings is { Tcp: true, OneAddress: false })
+            command.AddRange(["--Registry:NodeMutationsPerSecond=100000", "--Registry:ConnectionsPerSourceMax=10000"]);
 
         // In a container, the runtime gives the heap three quarters of the memory.
         var container = new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = $"{(_settings.ContainerMiB << 20) / 4 * 3:x}" };

@@ -19,14 +19,24 @@ internal sealed class Soak(SoakSettings settings, Hosts hosts, LoadBalancer bala
     /// <summary>Returns the exit code.</summary>
     public static async Task<int> RunAsync(SoakSettings settings)
     {
+        if (settings.Nodes > 0 && !await PassesAsync(settings, isStorm: false)) return 1;
+        if (settings.StormNodes > 0 && !await PassesAsync(settings with { StateBytes = null }, isStorm: true)) return 1;
+        Console.WriteLine("The soak test passed.");
+        return 0;
+    }
+
+    // The storms get their own cluster, because the fleet nearly fills the state.
+    private static async Task<bool> PassesAsync(SoakSettings settings, bool isStorm)
+    {
         var folder = Directory.CreateTempSubdirectory("membership-soak-");
-        await using (var hosts = new Hosts(settings, folder.FullName))
+        await using (var hosts = new Hosts(settings, folder.FullName) { LimitsConnections = isStorm })
         {
-            using var balancer = new LoadBalancer(hosts);
+            using var balancer = new LoadBalancer(hosts, isOpenLoop: isStorm);
             using var report = new SoakReport(settings, hosts);
             try
             {
-                await new Soak(settings, hosts, balancer, report).PlayAsync();
+                if (isStorm) await new Storm(settings, hosts, balancer, report).PlayAsync();
+                else await new Soak(settings, hosts, balancer, report).PlayAsync();
             }
             catch (Exception e)
             {
@@ -34,12 +44,15 @@ internal sealed class Soak(SoakSettings settings, Hosts hosts, LoadBalancer bala
             }
 
             report.PrintFailures();
-            Console.WriteLine(report.HasFailed ? $"The soak test failed. The logs are in {folder}." : $"{settings.Nodes} nodes passed the soak test.");
-            if (report.HasFailed) return 1;
+            if (report.HasFailed)
+            {
+                Console.WriteLine($"The soak test failed. The logs are in {folder}.");
+                return false;
+            }
         }
 
         folder.Delete(recursive: true);
-        return 0;
+        return true;
     }
 
     private async Task PlayAsync()
@@ -99,12 +112,9 @@ internal sealed class Soak(SoakSettings settings, Hosts hosts, LoadBalancer bala
         await hosts.StartAsync(host, clockError: clockError);
     }
 
-    // The hosts and all machines come back five minutes later by their clocks.
     private async Task CutPowerAsync(Agents agents)
     {
-        await Task.WhenAll(hosts.All.Select(host => host.KillAsync()));
-        hosts.Clock.Offset += TimeSpan.FromMinutes(5);
-        await Task.WhenAll(hosts.All.Select(host => hosts.StartAsync(host)));
+        await hosts.CutPowerAsync();
 
         // The first renewal ends the grace period, so a burst of enrolments goes first to meet it.
         await agents.BootAsync(300);

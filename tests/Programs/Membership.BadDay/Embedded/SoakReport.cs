@@ -9,10 +9,12 @@ namespace Membership.BadDay.Embedded;
 internal sealed class SoakReport(SoakSettings settings, Hosts hosts) : IDisposable
 {
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromSeconds(10) };
-    private readonly ConcurrentDictionary<int, long> _allocatedByProcess = [];
+    private readonly ConcurrentDictionary<int, HostUsage> _latestByProcess = [];
+    private readonly ConcurrentDictionary<string, int> _retries = [];
     private readonly ConcurrentDictionary<string, int> _failures = [];
     private readonly ConcurrentQueue<double> _latencies = [];
     private readonly ConcurrentQueue<HostUsage> _samples = [];
+    private int _attempts;
 
     public bool HasFailed { get; private set; }
 
@@ -32,10 +34,20 @@ internal sealed class SoakReport(SoakSettings settings, Hosts hosts) : IDisposab
         return response;
     }
 
+    /// <summary>Records a request that its sender retries after a failure.</summary>
+    public async Task<Response> TryAsync(string what, Task<Response> request)
+    {
+        var response = await request;
+        Interlocked.Increment(ref _attempts);
+        if (response.Error is { } error) _retries.AddOrUpdate($"{what}: {error}", 1, (_, count) => count + 1);
+        return response;
+    }
+
     public async Task<PhaseUsage> RunPhaseAsync(string name, Func<Task> play)
     {
+        await Task.WhenAll(hosts.All.Select(SampleAsync));
         var clock = Stopwatch.StartNew();
-        var allocatedBefore = _allocatedByProcess.Values.Sum();
+        var before = _latestByProcess.Values;
         var playing = play();
         do
         {
@@ -46,16 +58,23 @@ internal sealed class SoakReport(SoakSettings settings, Hosts hosts) : IDisposab
 
         await playing;
         var latencies = _latencies.DefaultIfEmpty().Order().ToArray();
-        var usage = new PhaseUsage(Peak(sample => sample.Resident) >> 20, (_allocatedByProcess.Values.Sum() - allocatedBefore) / latencies.Length);
+        var requests = latencies.Length + Interlocked.Exchange(ref _attempts, 0);
+        var elections = Peak(sample => sample.Term) - before.Max(sample => sample.Term);
+        var usage = new PhaseUsage(Peak(sample => sample.Resident) >> 20, Growth(sample => sample.Allocated) / requests, elections);
         if (usage.ResidentMiB > settings.ContainerMiB) Fail("a host outgrew its container");
         Console.WriteLine(
-            $"{name,-18} {clock.Elapsed.TotalSeconds,4:0} s {latencies.Length,7} requests, p99 {latencies[latencies.Length * 99 / 100],5:0} ms, "
+            $"{name,-18} {clock.Elapsed.TotalSeconds,4:0} s {requests,7} requests, p99 {latencies[latencies.Length * 99 / 100],5:0} ms, "
             + $"max {latencies[^1],5:0} ms, {usage.AllocatedPerRequest >> 10,4} KiB each; peaks: resident {usage.ResidentMiB} MiB, "
-            + $"state {Peak(sample => sample.StatePercent)} %, deduplication {Peak(sample => sample.DeduplicationPercent)} %");
+            + $"state {Peak(sample => sample.StatePercent)} %, deduplication {Peak(sample => sample.DeduplicationPercent)} %; "
+            + $"all hosts: CPU {Growth(sample => sample.CpuMs) / 1000} s, GC pauses {Growth(sample => sample.GcPauseMs) / 1000} s");
+        foreach (var (error, count) in _retries) Console.WriteLine($"  retried {count} times: {error}");
+        _retries.Clear();
         PrintFailures();
         _latencies.Clear();
         _samples.Clear();
         return usage;
+
+        long Growth(Func<HostUsage, long> figure) => _latestByProcess.Values.Sum(figure) - before.Sum(figure);
     }
 
     public void PrintFailures()
@@ -77,7 +96,7 @@ internal sealed class SoakReport(SoakSettings settings, Hosts hosts) : IDisposab
         try
         {
             var usage = (await _http.GetFromJsonAsync<HostUsage>($"http://{host.Http}/usage"))!;
-            _allocatedByProcess[process.Id] = usage.Allocated;
+            _latestByProcess[process.Id] = usage;
             _samples.Enqueue(usage);
         }
         catch (Exception e) when (e is HttpRequestException or OperationCanceledException)
@@ -87,5 +106,5 @@ internal sealed class SoakReport(SoakSettings settings, Hosts hosts) : IDisposab
     }
 }
 
-/// <summary>The peak memory of the largest host in a phase, and the bytes that all hosts together allocated per request.</summary>
-internal sealed record PhaseUsage(long ResidentMiB, long AllocatedPerRequest);
+/// <summary>The peak memory of the largest host in a phase, the bytes that all hosts together allocated per request, and the new terms.</summary>
+internal sealed record PhaseUsage(long ResidentMiB, long AllocatedPerRequest, long Elections);

@@ -3,8 +3,9 @@ using Microsoft.Extensions.Configuration;
 namespace Membership.BadDay.Embedded;
 
 /// <summary>The size of a soak test. Each property is also a flag, such as <c>--Nodes=1000</c>.</summary>
-internal sealed class SoakSettings
+internal sealed record SoakSettings
 {
+    /// <summary>The machines in the fleet; 0 runs only the storms.</summary>
     public int Nodes { get; set; } = 100_000;
 
     public long ContainerMiB { get; set; } = 512;
@@ -19,6 +20,21 @@ internal sealed class SoakSettings
 
     /// <summary>A lower state size limit, which puts a small fleet under the same pressure as a large one; null for the container's default.</summary>
     public long? StateBytes { get; set; }
+
+    /// <summary>The machines in each storm; 0 skips the storms.</summary>
+    public int StormNodes { get; set; } = 12_000;
+
+    /// <summary>Whether a storm's machines use <c>MembershipClient</c> on the TCP port, instead of the host's routes.</summary>
+    public bool Tcp { get; set; }
+
+    /// <summary>Whether a storm's machines share one address, as behind NAT.</summary>
+    public bool OneAddress { get; set; }
+
+    /// <summary>The minimum election timeout. The maximum is twice as long. The Kubernetes manifest has 1000, and the library's default is 300.</summary>
+    public int ElectionMs { get; set; } = 1000;
+
+    /// <summary>The CPUs that all hosts share, as a list for <c>taskset</c>; null for all.</summary>
+    public string? HostCpus { get; set; }
 
     public TimeSpan Lease => TimeSpan.FromSeconds(LeaseSeconds);
 

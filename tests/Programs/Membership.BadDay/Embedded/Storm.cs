@@ -1,0 +1,133 @@
+using System.Diagnostics;
+using Membership.Client;
+using Membership.FleetHost;
+
+namespace Membership.BadDay.Embedded;
+
+/// <summary>The open-loop part of the soak test: machines start faster than the hosts can serve them. DESIGN.md lists the phases and the checks.</summary>
+internal sealed class Storm(SoakSettings settings, Hosts hosts, LoadBalancer balancer, SoakReport report)
+{
+    private const int NetworkSize = 20;
+    private const int RunningMachines = 100;
+    private const int OrderlyBoots = 300;
+    private const double GoodputMin = 0.5;
+
+    // A smaller storm is over before its rate means anything.
+    private const int GoodputFromNodes = 10_000;
+
+    private static readonly TimeSpan ShortLease = TimeSpan.FromSeconds(30);
+
+    private NodeId _owner;
+    private int _machines;
+    private int _networks;
+
+    public async Task PlayAsync()
+    {
+        await Task.WhenAll(hosts.All.Select(host => hosts.StartAsync(host, bootstrap: true)));
+        _owner = await OtherCallers.RegisterAsync(hosts.Admin, 1);
+        (await hosts.Admin.DeclareValueAsync(new(FleetHostProgram.Endpoint) { Readers = ValueAccess.Peers, Writers = ValueAccess.Holder })).Require();
+        await BootInOrderAsync("warm-up", await CreateFleetAsync(settings.StormNodes / 2, settings.Lease));
+        var fleet = await CreateFleetAsync(settings.StormNodes / 2, settings.Lease);
+        var capacity = await BootInOrderAsync("capacity", fleet);
+        foreach (var factor in (int[])[3, 10])
+        {
+            fleet = await CreateFleetAsync(settings.StormNodes, settings.Lease);
+            var goodput = await OfferAsync($"{factor} x capacity", fleet, await StartRunningMachinesAsync(), capacity, factor);
+            var isComparable = settings.StormNodes >= GoodputFromNodes && !settings.OneAddress;
+            if (isComparable && goodput < GoodputMin) report.Fail("enrolments collapsed under overload");
+            if (report.HasFailed) return;
+        }
+
+        var running = await StartRunningMachinesAsync();
+        await hosts.CutPowerAsync();
+        await OfferAsync("10 x, cold hosts", fleet, running, capacity, factor: 10);
+        await hosts.WaitForEqualStatesAsync();
+    }
+
+    private async Task<StormMachine[]> CreateFleetAsync(int count, TimeSpan lease)
+    {
+        var keys = await Task.WhenAll(Enumerable.Range(0, (count / NetworkSize) + 1).Select(async _ =>
+        {
+            var network = (await hosts.Admin.CreateNetworkAsync(new() { Creator = _owner, Name = $"site-{++_networks}" })).Require().Network;
+            return (await hosts.Admin.CreateJoinKeyAsync(network, new() { Enrols = true, NodeLifetime = lease })).Require().Key;
+        }));
+        return [.. Enumerable.Range(0, count).Select(i => new StormMachine(++_machines, keys[i / NetworkSize], settings, hosts, balancer, report))];
+    }
+
+    private async Task<StormMachine[]> StartRunningMachinesAsync()
+    {
+        var running = await CreateFleetAsync(RunningMachines, ShortLease);
+        await Task.WhenAll(running.Select(machine => machine.BootAsync(CancellationToken.None)));
+        return running;
+    }
+
+    // Returns the machines per second.
+    private async Task<double> BootInOrderAsync(string phase, StormMachine[] fleet)
+    {
+        var clock = Stopwatch.StartNew();
+        var options = new ParallelOptions { MaxDegreeOfParallelism = OrderlyBoots };
+        await report.RunPhaseAsync(phase, () => Parallel.ForEachAsync(fleet, options, (machine, stop) => new(machine.BootAsync(stop))));
+        var rate = fleet.Length / clock.Elapsed.TotalSeconds;
+        Console.WriteLine($"  {rate:0} machines per second, {OrderlyBoots} at a time");
+        return rate;
+    }
+
+    // Returns the rate of the first nine tenths of the enrolments, as a fraction of the capacity. The last machines only wait for their retry.
+    private async Task<double> OfferAsync(string phase, StormMachine[] fleet, StormMachine[] running, double capacity, int factor)
+    {
+        using var stop = new CancellationTokenSource(TimeSpan.FromSeconds(90 + (5 * fleet.Length / capacity)));
+        var began = Stopwatch.GetTimestamp();
+        var usage = await report.RunPhaseAsync(phase, async () =>
+        {
+            List<Task> background =
+            [
+                RepeatAsync(() => report.CheckAsync("admin", balancer.PostAsync($"admin/{_owner}")), TimeSpan.FromMilliseconds(500), stop.Token),
+                RepeatAsync(() => report.CheckAsync("health check", hosts.CheckHealthAsync()), TimeSpan.FromSeconds(2), stop.Token),
+                .. running.Select(machine => RepeatAsync(() => report.CheckAsync("renewal", machine.RenewAsync()), ShortLease / 3, stop.Token)),
+            ];
+            var boots = await ArriveAsync(fleet, factor * capacity, stop.Token);
+            background.AddRange(fleet.Zip(boots, (machine, boot) => KeepLeaseAsync(machine, boot, stop.Token)));
+            await Task.WhenAll(boots);
+            if (stop.IsCancellationRequested) report.Fail("some machines never got in");
+            await stop.CancelAsync();
+            await Task.WhenAll(background);
+        });
+        if (usage.Elections > 0) report.Fail("there was an election");
+
+        var enrolled = fleet.Select(machine => machine.EnrolledAt).Where(time => time > began).Order().ToArray();
+        var most = enrolled.Length * 9 / 10;
+        var goodput = most / Stopwatch.GetElapsedTime(began, enrolled.ElementAtOrDefault(most)).TotalSeconds;
+        Console.WriteLine($"  {enrolled.Length} of {fleet.Length} enrolled, nine tenths at {goodput:0} per second, {goodput / capacity:P0} of capacity");
+        return goodput / capacity;
+    }
+
+    private async Task KeepLeaseAsync(StormMachine machine, Task boot, CancellationToken stop)
+    {
+        await boot;
+        await RepeatAsync(() => machine.RenewUntilDoneAsync(stop), settings.Period, stop);
+    }
+
+    private static async Task<List<Task>> ArriveAsync(StormMachine[] fleet, double perSecond, CancellationToken stop)
+    {
+        var clock = Stopwatch.StartNew();
+        var boots = new List<Task>();
+        foreach (var machine in fleet)
+        {
+            while (clock.Elapsed.TotalSeconds * perSecond < boots.Count) await Task.Delay(5, CancellationToken.None);
+            boots.Add(machine.BootAsync(stop));
+        }
+
+        Console.WriteLine($"Offered {fleet.Length / clock.Elapsed.TotalSeconds:0} machines per second, with a target of {perSecond:0}.");
+        return boots;
+    }
+
+    private static async Task RepeatAsync(Func<Task> call, TimeSpan interval, CancellationToken stop)
+    {
+        while (true)
+        {
+            await Task.Delay(StormMachine.Jitter(interval), stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (stop.IsCancellationRequested) return;
+            await call();
+        }
+    }
+}

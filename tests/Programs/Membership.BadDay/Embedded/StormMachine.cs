@@ -1,0 +1,81 @@
+using System.Diagnostics;
+using Membership.Client;
+using Membership.FleetHost;
+using Membership.Protocol.Signing;
+
+namespace Membership.BadDay.Embedded;
+
+/// <summary>A machine with the sample agent's requests and backoff. It closes its peer stream after the first list.</summary>
+internal sealed class StormMachine(int number, string joinKey, SoakSettings settings, Hosts hosts, LoadBalancer balancer, SoakReport report)
+{
+    private const string Endpoint = "192.0.2.1:51820";
+
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(8);
+
+    private readonly NodeKey _key = Agents.KeyOf(number);
+
+    /// <summary>The <see cref="Stopwatch"/> timestamp of the latest successful enrolment.</summary>
+    public long EnrolledAt { get; private set; }
+
+    private int Source => settings.OneAddress ? 1 : number;
+
+    public static TimeSpan Jitter(TimeSpan pause) => pause * (1 - (Random.Shared.NextDouble() / 2));
+
+    public Task BootAsync(CancellationToken stop) => settings.Tcp ? RetryAsync("boot", BootOverTcpAsync, stop) : BootOverHttpAsync(stop);
+
+    public Task<Response> RenewAsync() => balancer.PostAsync("signed", Source, signer: _key);
+
+    public Task RenewUntilDoneAsync(CancellationToken stop) => RetryAsync("renewal", RenewAsync, stop);
+
+    private async Task BootOverHttpAsync(CancellationToken stop)
+    {
+        await RetryAsync("enrolment", EnrolAsync, stop);
+        await RetryAsync("endpoint", () => balancer.PostAsync("endpoint", Source, () => Endpoint, _key), stop);
+        await RetryAsync("stream", () => balancer.ReadFirstEventAsync("peers", Source, _key), stop);
+        await RenewUntilDoneAsync(stop);
+    }
+
+    private async Task<Response> EnrolAsync()
+    {
+        var response = await balancer.PostAsync("enrol", Source, () => Enrolment.Create(_key, joinKey, Hosts.Cluster, hosts.Clock.GetUtcNow()));
+        if (response.Error is null) EnrolledAt = Stopwatch.GetTimestamp();
+        return response;
+    }
+
+    private async Task<Response> BootOverTcpAsync()
+    {
+        await using var client = hosts.Connect(hosts.All);
+        try
+        {
+            var node = (await client.EnrolNodeAsync(_key, joinKey)).Require().Node;
+            EnrolledAt = Stopwatch.GetTimestamp();
+            var me = client.As(ClientIdentity.Node(node, _key));
+            (await me.SetValueAsync(node, FleetHostProgram.Endpoint, Endpoint)).Require();
+            await me.WatchPeersAsync(new(node) { Values = [FleetHostProgram.Endpoint] }).FirstAsync();
+            (await me.RenewNodeAsync(node)).Require();
+            return new("", Error: null);
+        }
+        catch (MembershipRequestException e)
+        {
+            return new("", $"{e.CodeName}");
+        }
+    }
+
+    private async Task RetryAsync(string what, Func<Task<Response>> send, CancellationToken stop)
+    {
+        for (var pause = FirstPause; !stop.IsCancellationRequested; pause = TimeSpan.FromTicks(Math.Min(2 * pause.Ticks, LongestPause.Ticks)))
+        {
+            var response = await report.TryAsync(what, send());
+            if (response.Error is not { } error) return;
+            if (error.EndsWith(Code.UnknownSigner.ToName(), StringComparison.Ordinal))
+            {
+                report.Fail("a live machine lost its node");
+                return;
+            }
+
+            var wait = TimeSpan.FromTicks(Math.Max(Jitter(pause).Ticks, response.RetryAfter.Ticks));
+            await Task.Delay(wait, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+}
