@@ -27,6 +27,7 @@ public sealed class ReleasedDataTests
         ["0.8.0/folders.tar.br"] = "1b1c75da5593f66d9defe4afbc4c07e41d57c087ea4705228a2520f2a3ccd5f3",
         ["0.8.0/peer-calls.txt"] = "8cc4bb3b33e15b48297325fd16eb9dce881922cde946db66e0866fc43f62d881",
         ["0.8.0/proposal-hashes.txt"] = "96cd6ef94e632a0bcf8f6cb05ddad3c9944228e5b998a33e1699a69b1a9574f3",
+        ["0.9.0/folders.tar.br"] = "744e69cbcd63c212b0887ea8aebe062af083b819c9d5866598ce38fe31defbb0",
     };
 
     [Fact]
