@@ -10,9 +10,7 @@ namespace Membership.Replication.Telemetry;
 internal readonly record struct PoolLook(TimeSpan Passed, TimeSpan Delay, int Minimum, int Busy, long Pending, long Completed);
 
 /// <summary>Chooses the minimum of the thread pool, so that blocked threads of the host do not delay heartbeats and votes. Not thread-safe.</summary>
-/// <param name="countRunning">Returns the number of pool threads that use a CPU or wait for one.</param>
-/// <param name="processors">The number of CPUs.</param>
-internal sealed class ThreadPoolRule(Func<int> countRunning, int processors)
+internal sealed class ThreadPoolRule
 {
     /// <summary>The time without waiting work after which the host's own minimum returns.</summary>
     public static readonly TimeSpan CalmMin = TimeSpan.FromSeconds(30);
@@ -24,15 +22,11 @@ internal sealed class ThreadPoolRule(Func<int> countRunning, int processors)
     // Work items that are shorter on average lack processors, and more threads would only slow them down.
     private static readonly TimeSpan BlockingItemMin = TimeSpan.FromMilliseconds(1);
 
-    // CPU-bound threads also block now and then, for example on a lock. Such a moment must not outweigh the time in which they have kept the CPUs busy.
-    private static readonly TimeSpan CpuBoundMemory = TimeSpan.FromMilliseconds(120);
-
     private const int StepMin = 8;
 
     private int _own;
     private int _chosen;
     private TimeSpan _calm;
-    private TimeSpan _cpuBound;
 
     // The number of busy threads behind which work has waited for long; null while none has.
     private int? _blocked;
@@ -50,7 +44,7 @@ internal sealed class ThreadPoolRule(Func<int> countRunning, int processors)
     {
         // A minimum that the host has set meanwhile is its new own one.
         if (look.Minimum != _chosen) _own = _chosen = look.Minimum;
-        var lacksThreads = LacksThreads(look);
+        var lacksThreads = look.Delay >= DelayMax && look.Busy >= look.Minimum && look.Completed * BlockingItemMin < look.Busy * look.Passed;
         _calm = lacksThreads ? TimeSpan.Zero : _calm + look.Passed;
         if (lacksThreads) _chosen = look.Busy + (int)Math.Clamp(look.Pending, 1, Math.Max(look.Busy, StepMin));
         else if (_calm >= CalmMin) _chosen = _own;
@@ -61,15 +55,4 @@ internal sealed class ThreadPoolRule(Func<int> countRunning, int processors)
 
     /// <summary>Records the minimum that the pool has accepted. A fixed minimum or a maximum of the host can keep it below the chosen one.</summary>
     public void OnSet(int minimum) => _chosen = minimum;
-
-    private bool LacksThreads(PoolLook look)
-    {
-        var isStuck = look.Delay >= DelayMax && look.Busy >= look.Minimum && look.Completed * BlockingItemMin < look.Busy * look.Passed;
-
-        // Long work items can be CPU-bound, too. More threads would only multiply their memory.
-        var isCpuBound = isStuck && countRunning() >= Math.Min(look.Busy, processors);
-        var balance = isCpuBound ? _cpuBound + look.Passed : _cpuBound - look.Passed;
-        _cpuBound = TimeSpan.FromTicks(Math.Clamp(balance.Ticks, 0, CpuBoundMemory.Ticks));
-        return isStuck && _cpuBound == TimeSpan.Zero;
-    }
 }

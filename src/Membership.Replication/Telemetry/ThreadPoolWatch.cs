@@ -19,7 +19,7 @@ internal sealed class ThreadPoolWatch : IThreadPoolWorkItem
 
     private readonly Lock _sync = new();
     private readonly List<Guest> _guests = [];
-    private readonly ThreadPoolRule _rule = new(PoolThreads.CountRunning, Environment.ProcessorCount);
+    private readonly ThreadPoolRule _rule = new();
     private readonly LogThrottle _warnings = new(TimeSpan.FromMinutes(1), TimeProvider.System);
     private bool _hasThread;
     private volatile bool _isProbing;

@@ -8,31 +8,7 @@ public sealed class ThreadPoolRuleTests
 {
     private static readonly PoolLook Blocked = new(TimeSpan.FromMilliseconds(20), TimeSpan.FromSeconds(1), Minimum: 2, Busy: 2, Pending: 1000, Completed: 0);
 
-    private readonly ThreadPoolRule _rule = new(countRunning: () => 0, processors: 2);
-
-    [Theory]
-    [InlineData(2, 2, false)]
-    [InlineData(40, 2, false)]
-    [InlineData(1, 1, false)]
-    [InlineData(2, 1, true)]
-    public void Long_work_items_get_more_threads_only_while_a_processor_is_idle(int busy, int running, bool addsThreads)
-    {
-        var rule = new ThreadPoolRule(() => running, processors: 2);
-        Assert.Equal(addsThreads, rule.Choose(Blocked with { Minimum = busy, Busy = busy }, 256) > busy);
-    }
-
-    [Fact]
-    public void Threads_that_were_CPU_bound_must_stay_blocked_before_more_are_added()
-    {
-        var running = 2;
-        var rule = new ThreadPoolRule(() => running, processors: 2);
-        for (var i = 0; i < 100; i++) rule.Choose(Blocked, 256);
-        running = 0;
-        Assert.Equal([2, 2, 2, 2, 2, 10], Enumerable.Range(0, 6).Select(_ => rule.Choose(Blocked, 256)).ToArray());
-    }
-
-    [FactNeeding(Needs.Linux)]
-    public async Task The_kernel_reports_a_pool_thread_that_is_running() => Assert.InRange(await Task.Run(PoolThreads.CountRunning), 1, int.MaxValue);
+    private readonly ThreadPoolRule _rule = new();
 
     [Fact]
     public void Blocked_threads_raise_the_minimum_up_to_the_bound()
