@@ -56,6 +56,7 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
         (_options, _channel, _ownsConnections) = (options, channel, true);
         Identity = Admit(identity);
         Limit = options.RequestLimit;
+        HasChosenLimit = options.HasChosenLimit;
         var keepsOrder = options is { AnyOrder: false, ConnectionsPerReplica: 1 };
         _session = new(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))), options.OutcomesKept, keepsOrder);
         _clockDoubt = new(options.TimeProvider);
@@ -66,6 +67,7 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
         (_options, _channel, _session, _clockDoubt) = (of._options, of._channel, of._session, of._clockDoubt);
         Identity = of.Identity;
         Limit = of.Limit;
+        HasChosenLimit = of.HasChosenLimit;
         NamedCluster = of.NamedCluster;
         KeyedId = of.KeyedId;
         Notes = of.Notes;
@@ -76,12 +78,14 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
     public ClientIdentity Identity { get; private init; }
 
     /// <summary>The total number of retries by this client and all clients that share its connections.</summary>
-    public long RetryCount => _channel.RetryCount;
+    public long RetryCount => _channel.RetryCount + _session.ResentCount;
 
     /// <summary>The id of the cluster for which the client signs.</summary>
     internal string Cluster => _options.Cluster;
 
     private TimeSpan Limit { get; init; }
+
+    private bool HasChosenLimit { get; init; }
 
     // The cluster that requests without a signature name; null for none.
     private string? NamedCluster { get; init; }
@@ -108,7 +112,7 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
     public MembershipClient Within(TimeSpan limit)
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(limit, TimeSpan.Zero);
-        return new(this) { Limit = limit };
+        return new(this) { Limit = limit, HasChosenLimit = true };
     }
 
     /// <summary>
@@ -199,7 +203,7 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
     /// <summary>Returns a new client for the cluster that now answers at this client's replicas; null when none answers. The caller disposes it.</summary>
     internal async Task<MembershipClient?> FindRestoredAsync(CancellationToken cancel) =>
         _channel is WireChannel && await As(ClientIdentity.Anonymous).GetStatusAsync(cancel).ConfigureAwait(false) is Done<StatusAnswer> status
-            ? new(_options with { Cluster = status.Answer.Cluster }, Identity) { Limit = Limit }
+            ? new(_options with { Cluster = status.Answer.Cluster }, Identity) { Limit = Limit, HasChosenLimit = HasChosenLimit }
             : null;
 
     /// <summary>Sends a change, or its dry run if this client is set to do so.</summary>
@@ -219,23 +223,35 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
     private async Task<ClientOutcome<T>> SendAsync<T>(Call<T> change, CancellationToken cancel)
     {
         var time = _options.TimeProvider;
-        var began = time.GetTimestamp();
-        var beginning = _session.BeginAsync(CallerOf(change), LimitOf(TimeSpan.Zero), time, cancel);
+        var timeout = new QueueTimeout(time, LimitOf(TimeSpan.Zero), Restarts: !HasChosenLimit);
+        var beginning = _session.BeginAsync(CallerOf(change), timeout, cancel);
         var hasWaited = !beginning.IsCompleted;
         var stamp = (await beginning.ConfigureAwait(false)) with { OmitsTime = _clockDoubt.IsActive };
         var isUnknown = false;
         try
         {
+            var request = Prepare(change, stamp);
+            if (timeout.Restarts && stamp.Turn is { Earlier: { IsCompleted: false } earlier })
+            {
+                hasWaited = true;
+                await (timeout with { Limit = LimitOf(request.TransferTime) }).WaitAsync(earlier, stamp.Progress, cancel).ConfigureAwait(false);
+
+                // Nothing was sent yet, and the request must not expire while it is retried.
+                if (RepeatTimeLeft(request) < LimitOf(request.TransferTime)) request = Prepare(change, stamp);
+            }
+
+            var began = timeout.StartOf(stamp.Progress);
             for (; ; hasWaited = true)
             {
                 // A request that has its whole timeout needs no timer of its own.
-                var request = Prepare(change, stamp);
                 var left = LimitOf(request.TransferTime) - (hasWaited ? time.GetElapsedTime(began) : TimeSpan.Zero);
                 var result = await _channel.SendAsync(request, Attempts.OfMutation, stamp.HasTimedOut ? TimeSpan.Zero : left, cancel).ConfigureAwait(false);
                 request.IsReplaceable = false;
                 isUnknown = result.IsUnknown;
+                if (result.IsFinal) stamp.Progress.LatestAt = time.GetTimestamp();
                 if (FindReplacement(request, result) is not { } replacement) return result.ToOutcome(change, new(request, change));
                 stamp = replacement;
+                request = Prepare(change, stamp);
             }
         }
         finally
@@ -248,7 +264,7 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
     // Returns the stamp for another try after a rejection that the client can remedy. It has the same id, so at most one version takes effect.
     private RequestStamp? FindReplacement(PreparedRequest request, in SendResult result)
     {
-        if (result.NeedsSettling) return _session.ReleaseOutcomes(request.Stamp);
+        if (result.NeedsSettling) return _session.TryResend(request.Stamp);
 
         // A rejection with a field is about the clock of a machine that enrols.
         var isAboutOwnClock = result.Rejection is { Field: null } rejection && rejection.Code.Row().IsAboutClock;

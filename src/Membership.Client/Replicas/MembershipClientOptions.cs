@@ -3,6 +3,8 @@ namespace Membership.Client;
 /// <summary>Configures a client's connections, timeouts and retries.</summary>
 public sealed record MembershipClientOptions
 {
+    private readonly Uncompared<bool> _hasChosenLimit;
+
     /// <summary>
     /// The id of the cluster to call. Any other cluster rejects the requests with <c>wrong_cluster</c>, whatever the credential. To keep that check meaningful,
     /// the client never asks a server for the id.
@@ -40,7 +42,10 @@ public sealed record MembershipClientOptions
     /// The overall request timeout, including retries. Defaults to 30 s. Writes over 64 KiB get an extra 4 s per MB, but no write gets more than
     /// <see cref="RepeatLimit"/>.
     /// </summary>
-    public TimeSpan RequestLimit { get; init; } = TimeSpan.FromSeconds(30);
+    /// <remarks>
+    /// A timeout that you set covers the whole call. The default excludes the wait behind the caller's own writes, as long as those keep getting outcomes.
+    /// </remarks>
+    public TimeSpan RequestLimit { get; init => (field, _hasChosenLimit) = (value, new(true)); } = TimeSpan.FromSeconds(30);
 
     /// <summary>
     /// How long the oldest request on a connection may wait for a response before the client closes that connection. Defaults to 5 s. Requests over 64 KiB get
@@ -74,6 +79,9 @@ public sealed record MembershipClientOptions
 
     /// <summary>False when requests without a signature may go to any cluster.</summary>
     internal bool NamesCluster { get; init; } = true;
+
+    /// <summary>True when the caller has set <see cref="RequestLimit"/>.</summary>
+    internal bool HasChosenLimit => _hasChosenLimit.Value;
 
     internal void Check()
     {

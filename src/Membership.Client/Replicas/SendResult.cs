@@ -21,6 +21,9 @@ internal readonly record struct SendResult(object? Answer, ulong Revision, Rejec
 
     public bool IsUnknown => Answer is null && Rejection is null;
 
+    /// <summary>True for a success, or a rejection that the client does not retry.</summary>
+    public bool IsFinal => Answer is not null || Rejection is { IsTransient: false };
+
     /// <summary>Returns a result that <see cref="NeedsSettling"/>; null if the request has not certainly failed for lack of deduplication memory.</summary>
     public static SendResult? ForSettling(Rejection reason, Attempts attempts)
     {

@@ -1,13 +1,15 @@
 namespace Membership.Client;
 
 /// <summary>The requests of one caller, from its oldest open one to its newest. <see cref="ClientSession"/> holds its lock while it uses a window.</summary>
-internal sealed class CallerWindow
+internal sealed class CallerWindow(WriteProgress progress)
 {
     private readonly Queue<ulong> _begun = [];
 
     // Most windows have a single request, so these are created on demand.
     private HashSet<ulong>? _endedEarly;
     private List<ulong>? _reopened;
+
+    public WriteProgress Progress => progress;
 
     /// <summary>The calls that wait for a request id, in order; null if none has waited.</summary>
     public Queue<TaskCompletionSource<RequestStamp>>? Waiting { get; set; }

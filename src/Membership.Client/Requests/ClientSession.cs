@@ -18,26 +18,34 @@ internal sealed class ClientSession(ulong client, int outcomesKept, bool keepsOr
 
     // Recent requests with an unknown outcome. Their callers need the stored outcome, so memory pressure does not release it.
     private readonly SortedSet<ulong> _unknown = [];
+
+    // The callers of an ordered client wait in one queue.
+    private readonly WriteProgress? _sharedProgress = keepsOrder ? new() : null;
     private ulong _last;
     private ulong _releasedUpTo;
     private SendTurn? _lastTurn;
+    private long _resentCount;
+
+    /// <summary>The number of requests that were resent to settle more outcomes.</summary>
+    public long ResentCount => Interlocked.Read(ref _resentCount);
 
     private ulong OldestKept => _last - Math.Min(_last - 1, (ulong)outcomesKept);
 
     /// <summary>Begins a mutation, and waits while its caller's window is full, but not beyond the timeout.</summary>
-    public ValueTask<RequestStamp> BeginAsync(CallerKey caller, TimeSpan timeout, TimeProvider time, CancellationToken cancel)
+    public ValueTask<RequestStamp> BeginAsync(CallerKey caller, QueueTimeout timeout, CancellationToken cancel)
     {
         TaskCompletionSource<RequestStamp> waiter;
+        CallerWindow window;
         SendTurn? turn = null;
         lock (_gate)
         {
             if (keepsOrder) turn = _lastTurn = new(_lastTurn?.Passed ?? Task.CompletedTask);
-            var window = WindowOf(caller);
+            window = WindowOf(caller);
             if (window.Admits(_last + 1)) return new(Begin(caller, window) with { Turn = turn });
             (window.Waiting ??= []).Enqueue(waiter = new(TaskCreationOptions.RunContinuationsAsynchronously));
         }
 
-        return WaitAsync(caller, waiter, turn, timeout, time, cancel);
+        return WaitAsync(caller, waiter, turn, window.Progress, timeout, cancel);
     }
 
     /// <summary>Marks an old request as open again before it is repeated.</summary>
@@ -75,10 +83,22 @@ internal sealed class ClientSession(ulong client, int outcomesKept, bool keepsOr
         }
     }
 
-    private async ValueTask<RequestStamp> WaitAsync(
-        CallerKey caller, TaskCompletionSource<RequestStamp> waiter, SendTurn? turn, TimeSpan timeout, TimeProvider time, CancellationToken cancel)
+    /// <summary>Returns the stamp for resending a rejected request that settles more; null if it would then be applied after a later write.</summary>
+    public RequestStamp? TryResend(in RequestStamp request)
     {
-        await ((Task)waiter.Task).WaitAsync(timeout, time, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        lock (_gate)
+        {
+            if (request.Turn != _lastTurn) return null;
+            if (_lastTurn is not null) _lastTurn = new(_lastTurn.Passed);
+            Interlocked.Increment(ref _resentCount);
+            return ReleaseOutcomes(request) with { Turn = _lastTurn };
+        }
+    }
+
+    private async ValueTask<RequestStamp> WaitAsync(
+        CallerKey caller, TaskCompletionSource<RequestStamp> waiter, SendTurn? turn, WriteProgress progress, QueueTimeout timeout, CancellationToken cancel)
+    {
+        await timeout.WaitAsync(waiter.Task, progress, cancel).ConfigureAwait(false);
         lock (_gate) waiter.TrySetCanceled(cancel);
         if (waiter.Task.IsCompletedSuccessfully) return waiter.Task.Result with { Turn = turn };
         if (cancel.IsCancellationRequested)
@@ -90,13 +110,13 @@ internal sealed class ClientSession(ulong client, int outcomesKept, bool keepsOr
         lock (_gate) return Begin(caller, WindowOf(caller)) with { Turn = turn, HasTimedOut = true };
     }
 
-    private CallerWindow WindowOf(CallerKey caller) => CollectionsMarshal.GetValueRefOrAddDefault(_windows, caller, out _) ??= new();
+    private CallerWindow WindowOf(CallerKey caller) => CollectionsMarshal.GetValueRefOrAddDefault(_windows, caller, out _) ??= new(_sharedProgress ?? new());
 
     private RequestStamp Begin(CallerKey caller, CallerWindow window)
     {
         window.Begin(++_last);
         while (_unknown.Count > 0 && _unknown.Min < OldestKept) _unknown.Remove(_unknown.Min);
-        return new(new(unchecked(client + caller.ClientOffset), _last), SettledOf(window)) { Caller = caller, Session = this };
+        return new(new(unchecked(client + caller.ClientOffset), _last), SettledOf(window)) { Caller = caller, Session = this, Progress = window.Progress };
     }
 
     private ulong? SettledOf(CallerWindow window)
@@ -114,6 +134,9 @@ internal readonly record struct RequestStamp(RequestId Id, ulong? Settled)
 {
     /// <summary>The session that has issued the id.</summary>
     public required ClientSession Session { get; init; }
+
+    /// <summary>The progress of the writes that this one waits behind.</summary>
+    public required WriteProgress Progress { get; init; }
 
     public CallerKey Caller { get; init; }
 

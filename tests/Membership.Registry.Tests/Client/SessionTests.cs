@@ -163,5 +163,5 @@ public sealed class SessionTests
     }
 
     private static ValueTask<RequestStamp> BeginAsync(ClientSession session, CallerKey caller = default) =>
-        session.BeginAsync(caller, Wait.Limit, TimeProvider.System, default);
+        session.BeginAsync(caller, new(TimeProvider.System, Wait.Limit, Restarts: false), default);
 }
