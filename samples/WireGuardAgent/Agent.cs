@@ -57,6 +57,7 @@ internal sealed class Agent(Service service, IMachine machine, string cluster, s
             {
                 stop.ThrowIfCancellationRequested();
                 machine.Report(e.Message);
+                if (e is RefusedException refusal) backOff.WaitAtLeast(refusal.RetryAfter);
             }
         }
     }
@@ -146,16 +147,25 @@ internal sealed class Agent(Service service, IMachine machine, string cluster, s
         private static readonly TimeSpan First = TimeSpan.FromMilliseconds(250);
         private static readonly TimeSpan Longest = TimeSpan.FromSeconds(8);
 
+        // A proxy's maintenance page may ask for hours.
+        private static readonly TimeSpan RequestedMax = TimeSpan.FromMinutes(1);
+
         private TimeSpan _next = First;
+        private TimeSpan _requested;
 
         public static TimeSpan Spread(TimeSpan pause) => pause * (1 - (Random.Shared.NextDouble() / 2));
 
         public void Reset() => _next = First;
 
+        public void WaitAtLeast(TimeSpan pause) => _requested = pause < RequestedMax ? pause : RequestedMax;
+
         public Task PauseAsync(CancellationToken stop)
         {
-            (var pause, _next) = (_next, _next * 2 < Longest ? _next * 2 : Longest);
-            return Task.Delay(Spread(pause), TimeProvider.System, stop);
+            var pause = Spread(_next);
+            if (pause < _requested) pause = _requested;
+            _requested = TimeSpan.Zero;
+            _next = _next * 2 < Longest ? _next * 2 : Longest;
+            return Task.Delay(pause, TimeProvider.System, stop);
         }
     }
 }

@@ -102,6 +102,7 @@ internal sealed class Service : IDisposable
             throw new RefusedException(refusal?.Code, $"The service answers {(int)answer.StatusCode} {refusal?.Code}. {refusal?.Detail}")
             {
                 IsLasting = !isForClock && (int)answer.StatusCode is >= 400 and < 500 and not 429,
+                RetryAfter = answer.Headers.RetryAfter?.Delta ?? TimeSpan.Zero,
             };
         }
     }
@@ -132,4 +133,7 @@ internal sealed class RefusedException(string? code, string message) : Exception
 
     /// <summary>True when the same request would be refused again.</summary>
     public bool IsLasting { get; init; }
+
+    /// <summary>How long the service asks the machine to wait before it retries.</summary>
+    public TimeSpan RetryAfter { get; init; }
 }

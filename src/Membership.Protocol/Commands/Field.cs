@@ -220,8 +220,8 @@ internal static class Field
     public static readonly Field<long> Offset = new("offset", FieldTypes.Long, "The position in the snapshot.", "0");
     public static readonly Field<NodeId> OldOwner = new("old_owner", FieldTypes.AnyNode, "The former owner.", "1");
     public static readonly Field<ulong> RetryAfterMs = new(
-        "retry_after_ms", FieldTypes.ULong, "How long to wait before retrying, in ms. Sent with rate_limited, too_many_sessions and too_many_unsettled.",
-        "250");
+        "retry_after_ms", FieldTypes.ULong,
+        "How long to wait before retrying, in ms. Sent with rate_limited and too_many_sessions, and with overloaded when load is shed.", "250");
     public static readonly Field<ulong> Oldest = new("oldest", FieldTypes.ULong, "The oldest revision whose records or events are all retained.", "5");
     public static readonly Field<long> OwnExpiresAt = new(
         "own_expires_at", FieldTypes.Seconds, "The expiry of the membership itself, in Unix seconds. Present only when its node expires earlier.", "1795436000");

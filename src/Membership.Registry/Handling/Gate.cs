@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Membership.Protocol.Answers;
 using Membership.Protocol.Requests;
 using Membership.Queries;
+using Membership.Registry.Telemetry;
 using Membership.Registry.Throttling;
 using Membership.Registry.Wire;
 using Membership.Replication;
@@ -10,7 +11,7 @@ namespace Membership.Registry.Handling;
 
 /// <summary>Lets a request pass, lets it wait, or refuses it. Every change passes the gate between its authentication and its proposal.</summary>
 /// <remarks>Source: the reference page on limits. Thread-safe.</remarks>
-internal sealed class Gate(MembershipReplica replica, RegistryOptions options, TimeProvider time, LimitReached report)
+internal sealed class Gate(MembershipReplica replica, RegistryOptions options, TimeProvider time, LimitLog log)
 {
     private const int GuessesInARow = 10;
 
@@ -20,10 +21,21 @@ internal sealed class Gate(MembershipReplica replica, RegistryOptions options, T
     private readonly Budget _registrations = new(options.RegistrationsPerMinute / 60.0, options.RegistrationsPerMinute, time);
     private readonly Budget _guesses = new(perSecond: 1, GuessesInARow, time);
     private readonly ConcurrentDictionary<(Payer, RequestId), bool> _running = [];
+    private readonly RetrySchedule _enrolmentRetries = new(RetrySchedule.EnrolmentDelayMax, time);
     private readonly TransactionQueue _transactions = new(replica, time);
 
     /// <summary>The budgets of all sources with an address.</summary>
-    public SharedBudgets Budgets { get; } = new(replica, time, report);
+    public SharedBudgets Budgets { get; } = new(replica, time, log.Report);
+
+    /// <summary>The queues in which requests wait before their signatures are checked.</summary>
+    public LoadShedders Load { get; } = new(log.ReportOverload);
+
+    /// <summary>Queues a command that a remote machine has signed. Admins and the host's own calls pass at once.</summary>
+    public ValueTask<Permit> QueueAsync(LoadShedder queue, Request request, RequestSource source, CancellationToken token)
+    {
+        if (request.Claims is null || BudgetsOf(source) is null) return new(Permit.Free);
+        return queue.EnterAsync(source.Lease?.FreeConnections ?? int.MaxValue, token, source.Closed);
+    }
 
     /// <summary>Returns the budgets from which a source pays; null for the host's own calls, and for a source that the host limits itself.</summary>
     public Budgets? BudgetsOf(RequestSource source)
@@ -108,7 +120,7 @@ internal sealed class Gate(MembershipReplica replica, RegistryOptions options, T
         var budget = cost.Renews ? budgets.Renewals : budgets.Changes;
         if (cost.Changes > budget.Burst)
         {
-            report(nameof(WireOptions.NodeMutationsBurst), source.Address);
+            log.Report(nameof(WireOptions.NodeMutationsBurst), source.Address);
             var problem = $"has more than the {budget.Burst} changes that a node may send at once";
             return ErrorAnswer.From(RequestFault.Argument(FieldNames.Steps) with { Problem = problem });
         }
@@ -179,7 +191,12 @@ internal sealed class Gate(MembershipReplica replica, RegistryOptions options, T
     {
         var address = Payer.Of(source.Address);
         var wait = enrolments.Take(address);
-        if (wait != TimeSpan.Zero) return Refuse(nameof(WireOptions.NodeMutationsPerSecond), source, wait);
+        if (wait != TimeSpan.Zero)
+        {
+            // A whole fleet may be waiting for this budget.
+            var turn = _enrolmentRetries.Add(address, enrolments.Interval);
+            return Refuse(nameof(WireOptions.NodeMutationsPerSecond), source, turn > wait ? turn : wait);
+        }
 
         // Wrong keys must not keep out the other machines of their address. They pay as refusals.
         permit.Ended += () =>
@@ -191,7 +208,7 @@ internal sealed class Gate(MembershipReplica replica, RegistryOptions options, T
 
     private ErrorAnswer Refuse(string limit, RequestSource source, TimeSpan wait)
     {
-        report(limit, source.Address);
+        log.Report(limit, source.Address);
         return new(Code.RateLimited) { RetryAfter = wait };
     }
 }

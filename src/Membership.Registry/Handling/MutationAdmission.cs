@@ -14,6 +14,10 @@ internal sealed class MutationAdmission(MembershipReplica replica, RegistryOptio
     /// <summary>Watches the process for pauses.</summary>
     public ProcessPauses Pauses { get; set; } = ProcessPauses.Own;
 
+    /// <summary>Queues a machine's enrolment before its authentication. Dispose the result when the mutation has its outcome.</summary>
+    public ValueTask<Permit> QueueAsync(Request request, MutationCommand command, RequestSource source, CancellationToken token) =>
+        command.Mutation is EnrolNode ? gate.QueueAsync(gate.Load.Enrolments, request, source, token) : new(Permit.Free);
+
     /// <summary>Returns the decision. Dispose it when the mutation has its outcome.</summary>
     /// <exception cref="ReplicaUnavailableException">The request may be an old copy, or the state could not be confirmed.</exception>
     public ValueTask<Permit> AdmitAsync(Request request, MutationCommand command, Identity identity, RequestSource source, CancellationToken token)

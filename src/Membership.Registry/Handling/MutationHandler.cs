@@ -19,7 +19,15 @@ internal sealed class MutationHandler(
     public async ValueTask<Identity> HandleAsync(
         Request request, MutationCommand command, RequestSource source, Turn turn, AnswerWriter writer, CancellationToken token)
     {
-        // 1. Authenticate.
+        // 1. Authenticate, unless the replica is overloaded.
+        using var queued = await admission.QueueAsync(request, command, source, token).ConfigureAwait(false);
+        if (queued.Refusal is { } overload)
+        {
+            source.Order.Record(request, turn, new(overload.Code, 0));
+            writer.WriteError(overload);
+            return Identity.Nobody;
+        }
+
         var identity = await authenticator.IdentifyAsync(request, turn, token).ConfigureAwait(false);
         if (turn.IsPipelined && !MayBePipelined(identity))
         {

@@ -32,7 +32,10 @@ internal sealed class PeerWatchHandler(
     {
         if (FindInvalidField(watch, out var cursor) is { } field) return End(writer, new(Code.InvalidArgument) { Field = field }, Identity.Nobody);
         if (watch.Consistency != Consistency.Linearizable) queries.RequireState();
+        using var queued = await gate.QueueAsync(gate.Load.Streams, request, source, token).ConfigureAwait(false);
+        if (queued.Refusal is { } overload) return End(writer, overload, Identity.Nobody);
         var (identity, isAnswered) = await queries.BeginAsync(request, watch, source, writer, token).ConfigureAwait(false);
+        queued.Dispose();
         if (ForeignCursors.Includes(watch.Cursor, replica)) return End(writer, ForeignCursors.Refusal, Identity.Refused(Code.WrongCluster));
         if (isAnswered) return identity;
 

@@ -74,7 +74,7 @@ public sealed partial class RegistryHandlers
         replica.Accept(tokens);
         _authenticator = new(replica, options, tokens);
         _queries = new(replica, options, _authenticator, time);
-        Gate = new(replica, options, time, new LimitLog(_logger, time).Report);
+        Gate = new(replica, options, time, new LimitLog(_logger, time));
         Proofs = new(replica, options, time);
         _admission = new(replica, options, _queries, Gate, Proofs);
         var proposer = new MutationProposer(replica, secret, _authenticator);

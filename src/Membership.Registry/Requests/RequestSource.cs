@@ -24,6 +24,12 @@ public sealed record RequestSource(IPAddress? Address, bool IsEncrypted)
     /// <summary>The history of the connection; null for a request that the host passes to the handlers.</summary>
     internal ConnectionHistory? History { get; init; }
 
+    /// <summary>The connection's part in the connection limits; null if it is not counted.</summary>
+    internal SourceLease? Lease { get; init; }
+
+    /// <summary>Cancelled when a TCP client closes its side of the connection.</summary>
+    internal CancellationToken Closed { get; init; }
+
     /// <summary>The order among the requests of this source.</summary>
     internal RequestOrder Order { get; init; } = RequestOrder.None;
 

@@ -75,4 +75,9 @@ internal static partial class RegistryLog
     [LoggerMessage(312, LogLevel.Warning,
         "The enrolment route {Route} is exempt from the fallback policy and needs only a join key. Call RequireAuthorization or AllowAnonymous on it.")]
     public static partial void EnrolmentSkipsFallbackPolicy(this ILogger logger, string? route);
+
+    /// <summary>Requests arrive faster than the replica can serve them.</summary>
+    [OperatorAction("This is expected while a large fleet starts. If it continues, give the replicas more CPU. Duplicates are logged once a minute.")]
+    [LoggerMessage(313, LogLevel.Warning, "The replica is overloaded, and rejects some {Requests}.")]
+    public static partial void SheddingLoad(this ILogger logger, string requests);
 }

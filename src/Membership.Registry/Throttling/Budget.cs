@@ -19,6 +19,9 @@ internal sealed class Budget(double perSecond, double burst, TimeProvider time, 
 
     public double Burst => burst;
 
+    /// <summary>The time in which a bucket gains one unit.</summary>
+    public TimeSpan Interval => TimeSpan.FromSeconds(1 / perSecond);
+
     /// <summary>The number of buckets in memory.</summary>
     public int Count => _buckets.Count;
 

@@ -6,6 +6,9 @@ internal sealed class SourceLease(SourceLimits limits, SourceUse use, long opene
 {
     public SourceUse Use => use;
 
+    /// <summary>The number of further connections that this source could open.</summary>
+    public int FreeConnections => limits.CountFree(use);
+
     public long OpenedAt => openedAt;
 
     /// <summary>Aborts the connection when it must make room.</summary>

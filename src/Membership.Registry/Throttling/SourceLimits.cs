@@ -64,6 +64,9 @@ internal sealed class SourceLimits(WireOptions options, TimeProvider? time = nul
         return lease is not null;
     }
 
+    /// <inheritdoc cref="SourceLease.FreeConnections"/>
+    internal int CountFree(SourceUse use) => Math.Min(options.ConnectionsMax - Connections, options.ConnectionsPerSourceMax - use.Connections);
+
     /// <summary>Logs that a source has too many unanswered requests.</summary>
     internal void ReportRequests(SourceUse use) => report?.Invoke(nameof(options.InFlightPerSourceMax), use.Source.Source);
 

@@ -49,7 +49,7 @@ internal sealed class WireConnection : IDisposable
     {
         _context = context;
         _order = new(services.Options.InFlightMax);
-        _source = source with { SendPage = SendPageAsync, Order = _order };
+        _source = source with { SendPage = SendPageAsync, Order = _order, Lease = lease, Closed = context.ConnectionClosed };
         _lease = lease;
         _services = services;
         _history = source.History ?? new();

@@ -55,6 +55,7 @@ internal sealed class CommandEndpoint(IServiceProvider services)
         var source = new RequestSource(RequestOrigin.AddressOf(context), context.Request.IsHttps)
         {
             History = history,
+            Lease = HttpAdmission.LeaseOf(context),
             Rendering = route?.Rendering,
             Conditions = MemberChecks.PassedBy(context),
             OnStream = () =>

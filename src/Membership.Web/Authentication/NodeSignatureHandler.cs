@@ -4,11 +4,13 @@ using System.Text.Encodings.Web;
 using Membership.Client;
 using Membership.Queries;
 using Membership.Registry;
+using Membership.Registry.Handling;
 using Membership.Registry.Requests;
 using Membership.Registry.Throttling;
 using Membership.Replication;
 using Membership.Web.Http;
 using Microsoft.AspNetCore.Authentication;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
@@ -39,6 +41,14 @@ internal sealed class NodeSignatureHandler(
     protected override Task DelayAsync(Refusal refusal, Actor? caller) => Cost.OfAnswer(refusal.Code, request: null, bytes: 0) is > 0 and var units
         ? admission.Gate.DelayAsync(caller, Source, units, Context.RequestAborted)
         : Task.CompletedTask;
+
+    protected override ValueTask<Permit> QueueAsync()
+    {
+        var load = admission.Gate.Load;
+        if (PeerRequests.IsForPeers(Context)) return admission.QueueAsync(Context, load.Streams);
+        var hasBody = Context.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody is true;
+        return admission.QueueAsync(Context, hasBody ? load.SignedWithBody : load.SignedWithoutBody);
+    }
 
     protected override async Task<Refusal?> IdentifyAsync(PublicKey key, ClaimsIdentity identity)
     {

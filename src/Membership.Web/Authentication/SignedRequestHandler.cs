@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Text.Encodings.Web;
 using Membership.Client;
 using Membership.Protocol.Signing;
+using Membership.Registry.Handling;
 using Membership.Registry.Throttling;
 using Membership.Web.Http;
 using Microsoft.AspNetCore.Authentication;
@@ -34,6 +35,9 @@ internal abstract class SignedRequestHandler<TOptions>(IOptionsMonitor<TOptions>
 
     /// <summary>Delays the answer to a refused request. A gateway has no replica to protect, and answers at once.</summary>
     protected virtual Task DelayAsync(Refusal refusal, Actor? caller) => Task.CompletedTask;
+
+    /// <summary>Waits for a permit to check the request. A gateway needs none.</summary>
+    protected virtual ValueTask<Permit> QueueAsync() => new(Permit.Free);
 
     protected override async Task<AuthenticateResult> HandleAuthenticateAsync()
     {
@@ -72,6 +76,10 @@ internal abstract class SignedRequestHandler<TOptions>(IOptionsMonitor<TOptions>
     // Other parties may have signed the request, too, and their keyid can look like the key of a node.
     private async Task<Refusal?> CheckAsync(ClaimsIdentity identity)
     {
+        using var permit = await QueueAsync();
+        if (permit.Refusal is { } overload)
+            return new(overload.Code, "The host is overloaded. Retry later with a new signature.") { RetryAfter = overload.RetryAfter };
+
         var signatures = MessageSignature.ReadAll(Request).FindAll(signature => signature.Key is not null);
         if (signatures is []) return Invalid("The request needs Signature and Signature-Input, with the node's public key in base64 as keyid.");
         var fit = signatures.FindAll(signature => signature.FindFault(Request) is null);
@@ -87,7 +95,7 @@ internal abstract class SignedRequestHandler<TOptions>(IOptionsMonitor<TOptions>
             var found = CheckTime(signature) ?? (Ed25519.Verify(key, signed, signature.Bytes)
                 ? await IdentifyAsync(key, identity)
                 : Invalid($"The signature does not match the request. {SignedTarget.Describe(Request)}"));
-            if (found is null) return await AcceptAsync(signature, signed, identity);
+            if (found is null) return await AcceptAsync(signature, signed, identity, permit);
 
             // A node ends its tunnels when it is unknown, so another party's key must not cause this answer.
             if (refusal is null or { Code: Code.UnknownSigner }) refusal = found;
@@ -96,10 +104,12 @@ internal abstract class SignedRequestHandler<TOptions>(IOptionsMonitor<TOptions>
         return refusal;
     }
 
-    private async Task<Refusal?> AcceptAsync(MessageSignature signature, byte[] signed, ClaimsIdentity identity)
+    private async Task<Refusal?> AcceptAsync(MessageSignature signature, byte[] signed, ClaimsIdentity identity, Permit permit)
     {
-        // The body may take a long time.
-        if ((await BodyDigest.CheckAsync(Request, Options.BodyBytesMax) ?? CheckTime(signature)) is { } refusal) return refusal;
+        // The body may take a long time, and other requests must not wait for it.
+        var reading = BodyDigest.CheckAsync(Request, Options.BodyBytesMax);
+        if (!reading.IsCompleted) permit.Dispose();
+        if ((await reading ?? CheckTime(signature)) is { } refusal) return refusal;
         if (Options.AllowReplayedReads && (HttpMethods.IsGet(Request.Method) || HttpMethods.IsHead(Request.Method))) return null;
         return await UseOnceAsync(new(BinaryPrimitives.ReadUInt128BigEndian(SHA256.HashData(signed)), signature.TimeOf("created")!.Value), new(identity));
     }

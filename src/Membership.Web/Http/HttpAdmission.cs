@@ -38,7 +38,7 @@ internal sealed class HttpAdmission
         if (services.GetService<RegistryServer>() is { } server) return server.Services.Limits;
         var defaults = new WireOptions { EndPoint = new(IPAddress.Loopback, 0) };
         var shared = services.GetService<RegistryHandlers>()?.Gate.Budgets.Value;
-        return new(defaults, TimeOf(services), LogOf(services), shared, replica: null);
+        return new(defaults, TimeOf(services), LogOf(services).Report, shared, replica: null);
     }
 
     /// <inheritdoc cref="SourceLease.SetAuthenticated"/>
@@ -67,6 +67,26 @@ internal sealed class HttpAdmission
     {
         if (status is StatusCodes.Status429TooManyRequests or StatusCodes.Status503ServiceUnavailable)
             response.Headers.RetryAfter = Math.Ceiling(wait?.TotalSeconds ?? 1).ToString(CultureInfo.InvariantCulture);
+    }
+
+    /// <summary>Returns the lease of the request or of its connection, whichever is closer to its limit. Behind a proxy, their addresses differ.</summary>
+    public static SourceLease? LeaseOf(HttpContext context)
+    {
+        var ofConnection = context.Features.Get<SourceLease>();
+        if (context.Items[typeof(SourceLease)] is not SourceLease own) return ofConnection;
+        return ofConnection?.FreeConnections < own.FreeConnections ? ofConnection : own;
+    }
+
+    /// <summary>Waits for a permit to check a request. The result is a rejection if the replica is overloaded, or the client leaves.</summary>
+    public async ValueTask<Permit> QueueAsync(HttpContext context, LoadShedder queue)
+    {
+        // The queue also limits the memory of requests that do not count as connections.
+        var free = LeaseOf(context)?.FreeConnections ?? Limits.Options.ConnectionsMax - queue.Queued;
+        var permit = await queue.EnterAsync(free, context.RequestAborted);
+
+        // The idle connections of a waiting fleet would keep other clients out. An HTTP/2 connection can be shared with requests that were admitted.
+        if (permit.Refusal is not null && HttpProtocol.IsHttp11(context.Request.Protocol)) context.Response.Headers.Connection = "close";
+        return permit;
     }
 
     /// <summary>Serves a request if the limits allow it. Its connection is aborted when the client stops reading the answer.</summary>
@@ -140,8 +160,8 @@ internal sealed class HttpAdmission
 
     private static TimeProvider TimeOf(IServiceProvider services) => services.GetService<TimeProvider>() ?? TimeProvider.System;
 
-    private static LimitReached LogOf(IServiceProvider services) =>
-        new LimitLog(GuardedLoggers.Guard(services.GetService<ILogger<RegistryServer>>()), TimeOf(services)).Report;
+    private static LimitLog LogOf(IServiceProvider services) =>
+        new(GuardedLoggers.Guard(services.GetService<ILogger<RegistryServer>>()), TimeOf(services));
 
     // The place of a request among those of its source. The web server limits the requests of one connection.
     private sealed class RequestPlace(SourceLease? lease) : IDisposable

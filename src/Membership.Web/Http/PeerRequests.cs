@@ -22,5 +22,6 @@ internal static class PeerRequests
     public static bool HasLostAccess(HttpContext context) =>
         IsForPeers(context) && context.Request.Headers.ContainsKey(CursorHeader) && MemberChecks.HasFailed(context);
 
-    private static bool IsForPeers(HttpContext context) => context.GetEndpoint()?.Metadata.Contains(Route) is true;
+    /// <summary>Returns true for a request that opens a peer stream.</summary>
+    public static bool IsForPeers(HttpContext context) => context.GetEndpoint()?.Metadata.Contains(Route) is true;
 }

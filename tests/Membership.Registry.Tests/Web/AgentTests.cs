@@ -124,6 +124,24 @@ public sealed class AgentTests
         static string Config(string endpoint) => $"[Peer]\nPublicKey = a2V5=\n{endpoint}AllowedIPs = fd00::1/128\n";
     }
 
+    [Fact]
+    public async Task It_does_not_retry_before_the_delay_that_the_service_asks_for()
+    {
+        await using var cluster = await MembershipTestCluster.StartAsync(1);
+        await using var service = await SignedService.StartAsync(_ => { }, web => web.MapPost("/enrol", http =>
+        {
+            (http.Response.StatusCode, http.Response.Headers.RetryAfter) = (503, "60");
+            return Task.CompletedTask;
+        }));
+        var machine = new Machine { Service = service };
+        await using var running = machine.Run(Handlers.TestNode.NewKey(), cluster, (await FoundAsync(cluster)).JoinKey);
+
+        await Wait.UntilAsync(() => machine.Count("503") > 0, "the rejection");
+        await Task.Delay(TimeSpan.FromSeconds(1));
+
+        Assert.Equal(1, machine.Count("503"));
+    }
+
     private static async Task<(NetworkId Network, string JoinKey)> FoundAsync(MembershipTestCluster cluster)
     {
         var (network, _) = await PeerRouteTests.CreateAsync(cluster, 1);

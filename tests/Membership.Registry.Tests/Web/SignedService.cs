@@ -24,6 +24,8 @@ internal sealed class SignedService(WebApplication web) : IAsyncDisposable
 
     public Uri Address => new(web.Urls.Single());
 
+    public IServiceProvider Services => web.Services;
+
     public static Task<SignedService> StartAsync(TestReplica replica, Action<NodeSignatureOptions>? configure = null) => StartAsync(services =>
         services.UseMembershipTestReplica(replica).AddAuthentication().AddNodeSignatures(configure ?? (options => options.Hosts.Add(Host))));
 

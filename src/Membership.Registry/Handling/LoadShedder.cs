@@ -1,0 +1,129 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Threading.RateLimiting;
+using Membership.Registry.Throttling;
+
+namespace Membership.Registry.Handling;
+
+/// <summary>Runs a limited number of requests of one kind, queues those that can start within seconds, and rejects the rest.</summary>
+/// <param name="permits">The number of concurrent requests.</param>
+/// <param name="retryMax">The longest delay that a rejected client is asked to wait.</param>
+/// <param name="time">The clock.</param>
+/// <param name="report">Logs a rejection.</param>
+/// <remarks>See "Load shedding" in reference/limits.md. Thread-safe.</remarks>
+[SuppressMessage("Design", "CA1001", Justification = "Disposing the limiter would only reject the queued requests, which time out by themselves.")]
+internal sealed class LoadShedder(int permits, TimeSpan retryMax, TimeProvider time, Action report)
+{
+    /// <summary>The longest time in the queue. It is below the default stall timeout, after which a full replica evicts the connection.</summary>
+    public static readonly TimeSpan QueueTimeout = TimeSpan.FromSeconds(8);
+
+    /// <summary>The longest expected wait at which a request is still queued.</summary>
+    public static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(3);
+
+    // The queue leaves a quarter of the available connections to admins and running machines.
+    private const int QueuedPerFreeConnection = 3;
+
+    private static readonly TimeSpan RetryMin = TimeSpan.FromSeconds(1);
+
+    // A slower pace is due to an election or the JIT compiler, and does not last.
+    private static readonly TimeSpan IntervalMax = TimeSpan.FromMilliseconds(50);
+
+    private readonly ConcurrencyLimiter _limiter = new(new() { PermitLimit = permits, QueueLimit = int.MaxValue });
+    private readonly RetrySchedule _retries = new(retryMax - RetryMin, time);
+    private readonly Turnstile _starts = new();
+    private readonly Lock _sync = new();
+    private int _queued;
+
+    // The time since which the queue has not been empty, and the requests that have started from it since then.
+    private long _busySince = time.GetTimestamp();
+    private long _started;
+
+    public int Queued => Volatile.Read(ref _queued);
+
+    public long Running => permits - _limiter.GetStatistics()!.CurrentAvailablePermits;
+
+    /// <summary>Waits for a permit. Dispose it before waiting for anything other than the cluster.</summary>
+    /// <param name="freeConnections">The number of further connections that the replica would accept.</param>
+    /// <param name="cancel">Drops the request from the queue. The result is then a rejection.</param>
+    /// <param name="closed">The same, for the request's connection.</param>
+    public ValueTask<Permit> EnterAsync(int freeConnections, CancellationToken cancel, CancellationToken closed = default)
+    {
+        var lease = _limiter.AttemptAcquire();
+        if (lease.IsAcquired) return new(Hold(lease));
+        return TryEnqueue(freeConnections) ? WaitAsync(cancel, closed) : new(Reject());
+    }
+
+    private static Permit Hold(RateLimitLease lease)
+    {
+        var permit = new Permit();
+        permit.Ended += lease.Dispose;
+        return permit;
+    }
+
+    private bool TryEnqueue(int freeConnections)
+    {
+        lock (_sync)
+        {
+            if (_queued == 0) (_busySince, _started) = (time.GetTimestamp(), 0);
+            if (_queued / QueuedPerFreeConnection >= freeConnections) return false;
+            var isPaceKnown = time.GetElapsedTime(_busySince) >= WaitMax;
+            if (isPaceKnown && _queued * MeasureInterval() > WaitMax) return false;
+            _queued++;
+            return true;
+        }
+    }
+
+    private async ValueTask<Permit> WaitAsync(CancellationToken cancel, CancellationToken closed)
+    {
+        using var timeout = new CancellationTokenSource(QueueTimeout, time);
+        using var any = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancel, closed);
+        var waiting = _limiter.AcquireAsync(1, any.Token).AsTask();
+        await ((Task)waiting).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        lock (_sync)
+        {
+            _queued--;
+            if (waiting.IsCompletedSuccessfully) _started++;
+        }
+
+        // One log entry frees many permits, and a burst times out together. Heartbeats must not wait for all of these requests.
+        await _starts;
+        if (waiting.IsCompletedSuccessfully) return Hold(waiting.Result);
+        return timeout.IsCancellationRequested ? Reject() : new() { Refusal = new(Code.Overloaded) };
+    }
+
+    private Permit Reject()
+    {
+        report();
+        return new() { Refusal = new(Code.Overloaded) { RetryAfter = RetryMin + _retries.Add(default, MeasureInterval()) } };
+    }
+
+    // Returns the average time from one start to the next.
+    private TimeSpan MeasureInterval()
+    {
+        lock (_sync)
+        {
+            if (_started == 0) return IntervalMax;
+            return TimeSpan.FromTicks(Math.Min(time.GetElapsedTime(_busySince).Ticks / _started, IntervalMax.Ticks));
+        }
+    }
+}
+
+/// <summary>A queue for each kind of request that a starting fleet sends, so that no kind waits behind another.</summary>
+/// <remarks>
+/// A machine's later requests have more permits, so the replica enrols no more machines than it can go on to serve. Their retry delays are far below the
+/// shortest lease. The queues measure the CPU, so they run in real time even when the replica's clock is virtual.
+/// </remarks>
+internal sealed class LoadShedders(Action<string> report)
+{
+    // Enrolments run as the host's admin, and must leave most of its 1 000 open writes to kicks and suspensions.
+    private static readonly int Cpus = Math.Min(Environment.ProcessorCount, 8);
+    private static readonly TimeSpan WithinLease = TimeSpan.FromSeconds(8);
+
+    public LoadShedder Enrolments { get; } = new(32 * Cpus, RetrySchedule.EnrolmentDelayMax, TimeProvider.System, () => report("enrolments"));
+
+    public LoadShedder Streams { get; } = new(64 * Cpus, WithinLease, TimeProvider.System, () => report("new peer streams"));
+
+    public LoadShedder SignedWithBody { get; } = new(128 * Cpus, WithinLease, TimeProvider.System, () => report("signed requests with a body"));
+
+    /// <summary>The queue of renewals, which the library cannot tell from a host's other routes.</summary>
+    public LoadShedder SignedWithoutBody { get; } = new(128 * Cpus, WithinLease, TimeProvider.System, () => report("signed requests without a body"));
+}

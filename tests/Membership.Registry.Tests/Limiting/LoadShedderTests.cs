@@ -1,0 +1,85 @@
+using Membership.Registry.Handling;
+
+namespace Membership.Registry.Tests.Limiting;
+
+/// <summary>A queue with one permit, in virtual time.</summary>
+public sealed class LoadShedderTests
+{
+    private static readonly TimeSpan RetryMax = TimeSpan.FromMinutes(1);
+
+    private readonly FakeTimeProvider _time = new();
+    private readonly LoadShedder _queue;
+    private int _reports;
+
+    public LoadShedderTests() => _queue = new(permits: 1, RetryMax, _time, () => Interlocked.Increment(ref _reports));
+
+    [Fact]
+    public async Task A_burst_that_takes_a_few_seconds_is_served_in_order()
+    {
+        foreach (var request in Enter(5_000)) await ServeAsync(request, TimeSpan.FromMilliseconds(1));
+
+        Assert.Equal((0, 0, 0), (_reports, _queue.Queued, _queue.Running));
+    }
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(30)]
+    public async Task Under_lasting_overload_the_queue_holds_only_what_can_start_in_time(int serviceMs)
+    {
+        var service = TimeSpan.FromMilliseconds(serviceMs);
+        var waiting = new Queue<Task<Permit>>(Enter(2));
+        for (var passed = TimeSpan.Zero; passed < 2 * LoadShedder.QueueTimeout; passed += service)
+        {
+            await waiting.Peek();
+            foreach (var request in Enter(2).Where(request => !request.IsCompleted)) waiting.Enqueue(request);
+            await ServeAsync(waiting.Dequeue(), service);
+        }
+
+        Assert.InRange(_queue.Queued * service, 0.9 * LoadShedder.WaitMax, 1.1 * LoadShedder.WaitMax);
+    }
+
+    [Fact]
+    public void The_queue_leaves_a_quarter_of_the_connections_free()
+    {
+        for (var i = 0; i < 400; i++) Enter(1, freeConnections: 400 - _queue.Queued);
+
+        Assert.Equal(300, _queue.Queued);
+    }
+
+    [Fact]
+    public async Task A_request_leaves_the_queue_when_it_is_cancelled_or_times_out()
+    {
+        using var running = await Enter(1)[0];
+        using var leaves = new CancellationTokenSource();
+        var (cancelled, patient) = (_queue.EnterAsync(100, leaves.Token).AsTask(), Enter(1)[0]);
+
+        await leaves.CancelAsync();
+        Assert.Equal((Code.Overloaded, 1, 0), ((await cancelled).Refusal?.Code, _queue.Queued, _reports));
+        _time.Advance(LoadShedder.QueueTimeout);
+        Assert.Equal((Code.Overloaded, 0, 1), ((await patient).Refusal?.Code, _queue.Queued, _reports));
+    }
+
+    [Fact]
+    public async Task Retry_delays_are_random_and_follow_the_number_of_waiting_clients()
+    {
+        using var running = await Enter(1)[0];
+
+        var delays = (await Task.WhenAll(Enter(10_000, freeConnections: 0))).Select(permit => permit.Refusal!.RetryAfter!.Value).ToArray();
+
+        Assert.InRange(delays[0].TotalSeconds, 1, 2);
+        Assert.All(delays[^1000..], delay => Assert.InRange(delay, RetryMax / 2, RetryMax));
+        Assert.InRange(delays[^1000..].DistinctBy(delay => delay.Seconds).Count(), 20, 31);
+        _time.Advance(RetryMax);
+        Assert.InRange((await Enter(1, freeConnections: 0)[0]).Refusal!.RetryAfter!.Value.TotalSeconds, 1, 2);
+    }
+
+    private Task<Permit>[] Enter(int count, int freeConnections = int.MaxValue) =>
+        [.. Enumerable.Range(0, count).Select(_ => _queue.EnterAsync(freeConnections, default).AsTask())];
+
+    private async Task ServeAsync(Task<Permit> request, TimeSpan service)
+    {
+        using var permit = await request.WaitAsync(Wait.Limit);
+        Assert.Null(permit.Refusal);
+        _time.Advance(service);
+    }
+}
