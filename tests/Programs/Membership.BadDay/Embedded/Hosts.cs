@@ -30,8 +30,8 @@ internal sealed class Hosts : IAsyncDisposable
     /// <summary>The operator's remote client.</summary>
     public MembershipClient Admin { get; }
 
-    /// <summary>Whether the hosts call <c>UseMembershipLimits</c>.</summary>
-    public bool LimitsConnections { get; init; }
+    /// <summary>Whether the hosts call <c>UseMembershipLimits</c>, and get only some of the CPUs.</summary>
+    public bool IsForStorms { get; init; }
 
     public async Task StartAsync(HostProcess host, bool bootstrap = false, TimeSpan clockError = default)
     {
@@ -92,6 +92,13 @@ internal sealed class Hosts : IAsyncDisposable
         await Task.WhenAll(All.Select(host => host.KillAsync()));
     }
 
+    private static IEnumerable<int> AllowedCpus()
+    {
+        using var own = Process.GetCurrentProcess();
+        long mask = OperatingSystem.IsLinux() ? own.ProcessorAffinity : -1;
+        return Enumerable.Range(0, 64).Where(cpu => (mask >> cpu & 1) == 1);
+    }
+
     private static async Task RetryAsync(string what, Func<Task<bool>> attempt)
     {
         using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(3));
@@ -121,7 +128,7 @@ internal sealed class Hosts : IAsyncDisposable
         [
             ChildProcess.Built("Membership.FleetHost"), $"--Urls=http://{host.Http}", $"--ClockOffset={Clock.Offset + clockError}",
             $"--Membership:ClusterId={Cluster}", $"--Membership:ReplicaId={host.Id}", $"--Membership:Bootstrap={bootstrap}",
-            $"--Membership:DataFolder={Path.Combine(_folder, host.Id)}", $"--LimitsConnections={LimitsConnections}",
+            $"--Membership:DataFolder={Path.Combine(_folder, host.Id)}", $"--LimitsConnections={IsForStorms}",
             $"--Membership:ElectionTimeoutMinMs={_settings.ElectionMs}", $"--Membership:ElectionTimeoutMaxMs={2 * _settings.ElectionMs}",
             $"--Registry:EndPoint={host.Ports.Wire}", $"--Registry:Secret={_secret}", $"--Registry:AdminTokens:0={_token}",
             "--Logging:LogLevel:Microsoft.Hosting.Lifetime=Information",
@@ -130,7 +137,7 @@ internal sealed class Hosts : IAsyncDisposable
             .. All.Select((other, i) => $"--Membership:Replicas:{i}:Peer={other.Ports.Peer}"),
         ];
         if (_settings.StateBytes is { } limit) command.Add($"--Membership:StateBytesMax={limit}");
-        if (_settings.HostCpus is { } cpus) command.InsertRange(0, ["taskset", "--cpu-list", cpus]);
+        if (IsForStorms) command.InsertRange(0, ["taskset", "--cpu-list", string.Join(',', AllowedCpus().Take(_settings.StormCpus))]);
 
         // Over TCP, all machines have the loopback address.
         if (_settings is { Tcp: true, OneAddress: false })

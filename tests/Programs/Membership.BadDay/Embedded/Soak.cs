@@ -29,7 +29,7 @@ internal sealed class Soak(SoakSettings settings, Hosts hosts, LoadBalancer bala
     private static async Task<bool> PassesAsync(SoakSettings settings, bool isStorm)
     {
         var folder = Directory.CreateTempSubdirectory("membership-soak-");
-        await using (var hosts = new Hosts(settings, folder.FullName) { LimitsConnections = isStorm })
+        await using (var hosts = new Hosts(settings, folder.FullName) { IsForStorms = isStorm })
         {
             using var balancer = new LoadBalancer(hosts, isOpenLoop: isStorm);
             using var report = new SoakReport(settings, hosts);

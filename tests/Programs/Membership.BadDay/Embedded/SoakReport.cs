@@ -77,6 +77,18 @@ internal sealed class SoakReport(SoakSettings settings, Hosts hosts) : IDisposab
         long Growth(Func<HostUsage, long> figure) => _latestByProcess.Values.Sum(figure) - before.Sum(figure);
     }
 
+    /// <summary>Waits up to a minute for the JIT compiler, which gets little CPU time while the hosts are saturated.</summary>
+    public async Task WaitForIdleHostsAsync()
+    {
+        for (var second = 0; second < 60; second++)
+        {
+            var before = _latestByProcess.Values.Sum(sample => sample.CpuMs);
+            await Task.Delay(TimeSpan.FromSeconds(1));
+            await Task.WhenAll(hosts.All.Select(SampleAsync));
+            if (_latestByProcess.Values.Sum(sample => sample.CpuMs) - before < 500) return;
+        }
+    }
+
     public void PrintFailures()
     {
         foreach (var failure in _failures.Keys)

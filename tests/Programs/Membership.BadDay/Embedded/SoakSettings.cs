@@ -22,7 +22,10 @@ internal sealed record SoakSettings
     public long? StateBytes { get; set; }
 
     /// <summary>The machines in each storm; 0 skips the storms.</summary>
-    public int StormNodes { get; set; } = 12_000;
+    public int StormNodes { get; set; } = 9_000;
+
+    /// <summary>The multiples of the capacity that warm hosts are offered.</summary>
+    public string Factors { get; set; } = "3,10";
 
     /// <summary>Whether a storm's machines use <c>MembershipClient</c> on the TCP port, instead of the host's routes.</summary>
     public bool Tcp { get; set; }
@@ -33,8 +36,8 @@ internal sealed record SoakSettings
     /// <summary>The minimum election timeout. The maximum is twice as long. The Kubernetes manifest has 1000, and the library's default is 300.</summary>
     public int ElectionMs { get; set; } = 1000;
 
-    /// <summary>The CPUs that all hosts share, as a list for <c>taskset</c>; null for all.</summary>
-    public string? HostCpus { get; set; }
+    /// <summary>The number of CPUs that the hosts share in the storms. The generator needs the others to outrun them.</summary>
+    public int StormCpus { get; set; } = 1;
 
     public TimeSpan Lease => TimeSpan.FromSeconds(LeaseSeconds);
 

@@ -13,7 +13,7 @@ internal sealed class Storm(SoakSettings settings, Hosts hosts, LoadBalancer bal
     private const double GoodputMin = 0.5;
 
     // A smaller storm is over before its rate means anything.
-    private const int GoodputFromNodes = 10_000;
+    private const int GoodputFromNodes = 5_000;
 
     private static readonly TimeSpan ShortLease = TimeSpan.FromSeconds(30);
 
@@ -21,20 +21,23 @@ internal sealed class Storm(SoakSettings settings, Hosts hosts, LoadBalancer bal
     private int _machines;
     private int _networks;
 
+    private bool IsMeasured => settings.StormNodes >= GoodputFromNodes;
+
     public async Task PlayAsync()
     {
         await Task.WhenAll(hosts.All.Select(host => hosts.StartAsync(host, bootstrap: true)));
         _owner = await OtherCallers.RegisterAsync(hosts.Admin, 1);
         (await hosts.Admin.DeclareValueAsync(new(FleetHostProgram.Endpoint) { Readers = ValueAccess.Peers, Writers = ValueAccess.Holder })).Require();
-        await BootInOrderAsync("warm-up", await CreateFleetAsync(settings.StormNodes / 2, settings.Lease));
-        var fleet = await CreateFleetAsync(settings.StormNodes / 2, settings.Lease);
-        var capacity = await BootInOrderAsync("capacity", fleet);
-        foreach (var factor in (int[])[3, 10])
+        await BootInOrderAsync("warm-up", await CreateFleetAsync(settings.StormNodes / 4, settings.Lease));
+        StormMachine[] fleet = [];
+        var capacity = 0.0;
+        foreach (var factor in settings.Factors.Split(',').Select(int.Parse))
         {
+            if (IsMeasured) await report.WaitForIdleHostsAsync();
+            capacity = await BootInOrderAsync("capacity", await CreateFleetAsync(settings.StormNodes / 3, settings.Lease));
             fleet = await CreateFleetAsync(settings.StormNodes, settings.Lease);
             var goodput = await OfferAsync($"{factor} x capacity", fleet, await StartRunningMachinesAsync(), capacity, factor);
-            var isComparable = settings.StormNodes >= GoodputFromNodes && !settings.OneAddress;
-            if (isComparable && goodput < GoodputMin) report.Fail("enrolments collapsed under overload");
+            if (IsMeasured && !settings.OneAddress && goodput < GoodputMin) report.Fail("enrolments collapsed under overload");
             if (report.HasFailed) return;
         }
 

@@ -13,8 +13,6 @@ internal sealed class StormMachine(int number, string joinKey, SoakSettings sett
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(8);
 
-    private readonly NodeKey _key = Agents.KeyOf(number);
-
     /// <summary>The <see cref="Stopwatch"/> timestamp of the latest successful enrolment.</summary>
     public long EnrolledAt { get; private set; }
 
@@ -22,35 +20,35 @@ internal sealed class StormMachine(int number, string joinKey, SoakSettings sett
 
     public static TimeSpan Jitter(TimeSpan pause) => pause * (1 - (Random.Shared.NextDouble() / 2));
 
-    public Task BootAsync(CancellationToken stop) => settings.Tcp ? RetryAsync("boot", BootOverTcpAsync, stop) : BootOverHttpAsync(stop);
+    public Task BootAsync(CancellationToken stop) => settings.Tcp ? RetryAsync("boot", () => WithKeyAsync(BootOverTcpAsync), stop) : BootOverHttpAsync(stop);
 
-    public Task<Response> RenewAsync() => balancer.PostAsync("signed", Source, signer: _key);
+    public Task<Response> RenewAsync() => WithKeyAsync(key => balancer.PostAsync("signed", Source, signer: key));
 
     public Task RenewUntilDoneAsync(CancellationToken stop) => RetryAsync("renewal", RenewAsync, stop);
 
     private async Task BootOverHttpAsync(CancellationToken stop)
     {
-        await RetryAsync("enrolment", EnrolAsync, stop);
-        await RetryAsync("endpoint", () => balancer.PostAsync("endpoint", Source, () => Endpoint, _key), stop);
-        await RetryAsync("stream", () => balancer.ReadFirstEventAsync("peers", Source, _key), stop);
+        await RetryAsync("enrolment", () => WithKeyAsync(EnrolAsync), stop);
+        await RetryAsync("endpoint", () => WithKeyAsync(key => balancer.PostAsync("endpoint", Source, () => Endpoint, key)), stop);
+        await RetryAsync("stream", () => WithKeyAsync(key => balancer.ReadFirstEventAsync("peers", Source, key)), stop);
         await RenewUntilDoneAsync(stop);
     }
 
-    private async Task<Response> EnrolAsync()
+    private async Task<Response> EnrolAsync(NodeKey key)
     {
-        var response = await balancer.PostAsync("enrol", Source, () => Enrolment.Create(_key, joinKey, Hosts.Cluster, hosts.Clock.GetUtcNow()));
+        var response = await balancer.PostAsync("enrol", Source, () => Enrolment.Create(key, joinKey, Hosts.Cluster, hosts.Clock.GetUtcNow()));
         if (response.Error is null) EnrolledAt = Stopwatch.GetTimestamp();
         return response;
     }
 
-    private async Task<Response> BootOverTcpAsync()
+    private async Task<Response> BootOverTcpAsync(NodeKey key)
     {
         await using var client = hosts.Connect(hosts.All);
         try
         {
-            var node = (await client.EnrolNodeAsync(_key, joinKey)).Require().Node;
+            var node = (await client.EnrolNodeAsync(key, joinKey)).Require().Node;
             EnrolledAt = Stopwatch.GetTimestamp();
-            var me = client.As(ClientIdentity.Node(node, _key));
+            var me = client.As(ClientIdentity.Node(node, key));
             (await me.SetValueAsync(node, FleetHostProgram.Endpoint, Endpoint)).Require();
             await me.WatchPeersAsync(new(node) { Values = [FleetHostProgram.Endpoint] }).FirstAsync();
             (await me.RenewNodeAsync(node)).Require();
@@ -60,6 +58,13 @@ internal sealed class StormMachine(int number, string joinKey, SoakSettings sett
         {
             return new("", $"{e.CodeName}");
         }
+    }
+
+    // A key needs several memory mappings, and the kernel allows a process too few for all fleets.
+    private async Task<Response> WithKeyAsync(Func<NodeKey, Task<Response>> send)
+    {
+        using var key = Agents.KeyOf(number);
+        return await send(key);
     }
 
     private async Task RetryAsync(string what, Func<Task<Response>> send, CancellationToken stop)
