@@ -149,7 +149,7 @@ public sealed partial class RegistryHandlers
             await Gate.DelayAsync(writer.Caller, source, units, token).ConfigureAwait(false);
         }
 
-        var closes = read.EndsConnection || (writer.Code == Code.Unavailable && source.History is { IsStale: true });
+        var closes = read.EndsConnection || EndsConnection(writer, source.History);
         return new(writer.Take(), closes, writer.Caller is { Kind: not ActorKind.Key })
         {
             Code = writer.Code, RetryAfter = writer.Error?.RetryAfter, Caller = writer.Caller,
@@ -162,6 +162,15 @@ public sealed partial class RegistryHandlers
         if (request.Valid is { } valid) return RunAsync(valid, RequestSource.InProcess, Turn.None, command: null, answer, token);
         RefuseUnreadable(request.Fault!, answer);
         return default;
+    }
+
+    private static bool EndsConnection(AnswerWriter writer, ConnectionHistory? connection)
+    {
+        if (writer.Code == Code.Unavailable) return connection is { IsStale: true };
+
+        // Machines that wait for their retry would otherwise occupy all connections.
+        var wasShed = writer.Error is { Code: Code.Overloaded, RetryAfter: not null };
+        return wasShed && connection is { Caller: null };
     }
 
     private RequestSource AtOwnEndpoint(RequestSource source) =>
