@@ -19,7 +19,15 @@ internal sealed class Terminal
 
     private readonly TextWriter _error;
     private readonly bool _showsProgress;
-    private readonly Lazy<IAnsiConsole> _errorConsole = new(() => AnsiConsole.Create(new() { Out = new AnsiConsoleOutput(Console.Error) }));
+    private readonly bool _hasKeyboard;
+
+    // This class decides when to prompt. Left alone, Spectre.Console would throw if stdout is redirected, or if it finds the variables of a CI system.
+    private readonly Lazy<IAnsiConsole> _errorConsole = new(() => AnsiConsole.Create(new()
+    {
+        Out = new AnsiConsoleOutput(Console.Error),
+        Interactive = InteractionSupport.Yes,
+        Enrichment = new() { UseDefaultEnrichers = false },
+    }));
 
     private TextWriter _output;
 
@@ -29,7 +37,8 @@ internal sealed class Terminal
     {
         IsRedirected = Console.IsOutputRedirected;
         _showsProgress = !Console.IsErrorRedirected;
-        CanAsk = _showsProgress && !Console.IsInputRedirected;
+        _hasKeyboard = !Console.IsInputRedirected;
+        CanAsk = _showsProgress && _hasKeyboard;
     }
 
     /// <summary>Writes results and errors as if both were redirected. The path <c>-</c> still means a stream of the process.</summary>
@@ -103,7 +112,7 @@ internal sealed class Terminal
 
     /// <summary>Asks for a secret, which the terminal does not show. From a pipe, reads the first line that is neither blank nor a comment.</summary>
     /// <exception cref="ToolException">The user pressed Ctrl-C.</exception>
-    public string AskSecret(string name, CancellationToken cancel) => AwaitAnswer(() => CanAsk ? PromptSecret(name) : ReadSecretLine(), cancel);
+    public string AskSecret(string name, CancellationToken cancel) => AwaitAnswer(() => _hasKeyboard ? PromptSecret(name) : ReadSecretLine(), cancel);
 
     /// <summary>Runs long work, with a progress bar at a terminal.</summary>
     /// <param name="title">The title of the progress bar.</param>

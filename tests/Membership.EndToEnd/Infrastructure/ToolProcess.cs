@@ -34,9 +34,13 @@ internal static class ToolProcess
 
     /// <summary>Runs the tool at a terminal, and types an answer when it asks a question.</summary>
     /// <returns>The exit code, and the text on the terminal.</returns>
-    public static async Task<(int ExitCode, string Shown)> AnswerAsync(string question, string answer, params string[] arguments)
+    public static Task<(int ExitCode, string Shown)> AnswerAsync(string question, string answer, params string[] arguments) =>
+        AnswerInShellAsync("TOOL", question, answer, arguments);
+
+    /// <summary>Runs a line of a shell at a terminal, and types an answer. In the line, <c>TOOL</c> is the tool with its arguments.</summary>
+    public static async Task<(int ExitCode, string Shown)> AnswerInShellAsync(string line, string question, string answer, params string[] arguments)
     {
-        var command = string.Join(' ', Program.Concat(arguments).Select(word => $"'{word}'"));
+        var command = line.Replace("TOOL", string.Join(' ', Program.Concat(arguments).Select(word => $"'{word}'")), StringComparison.Ordinal);
         string[] terminal = [.. Signals.Restore, "script", "-qefc", command, "/dev/null"];
         using var process = Process.Start(new ProcessStartInfo(terminal[0], terminal[1..]) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
         using var limit = new CancellationTokenSource(Limit);
