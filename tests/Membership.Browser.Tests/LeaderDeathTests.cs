@@ -76,6 +76,7 @@ public sealed class LeaderDeathTests(RunningProcesses cluster, PageBrowser brows
         await Expect(page["#verdict[data-state=warn]"]).ToHaveTextAsync("Serving, but survives no failure");
         await cluster.Replicas.KillAsync("c");
         await Expect(page["#verdict[data-state=bad]"]).ToHaveTextAsync("Not serving: no leader is reachable");
+        await Expect(page["#link"]).ToContainTextAsync("may be stale");
         await page.Page.ScreenshotAsync(new() { Path = PageBrowser.Kept("page-without-majority.png") });
         cluster.Start("b");
         cluster.Start("c");

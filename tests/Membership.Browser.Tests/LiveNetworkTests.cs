@@ -143,6 +143,7 @@ public sealed class LiveNetworkTests(RunningCluster cluster, PageBrowser browser
         await page.Page.RouteAsync("**/summary*", route => route.FulfillAsync(new() { Status = 503 }));
         await cluster.JoinAsync(network);
         await Expect(page["#network-problem"]).ToContainTextAsync("status 503");
+        await Expect(page["#link"]).ToContainTextAsync("out of date");
         await page.Page.UnrouteAllAsync();
         await Expect(page.Rows).ToHaveCountAsync(2);
         await Expect(page["#network-problem"]).ToBeEmptyAsync();

@@ -47,9 +47,9 @@ internal sealed class OperatorsPage
         MapFile(group, "page.svg", "image/svg+xml");
         foreach (var script in Scripts) MapFile(group, script, "text/javascript; charset=utf-8");
         _queries.Map(group);
-        group.MapGet("/api/feed", (HttpContext context, ulong? after) => TypedResults.ServerSentEvents(
+        group.MapGet("/api/feed", (HttpContext context, ulong? after, bool? poll) => TypedResults.ServerSentEvents(
             _feed.RunAsync(
-                PageFeed.ReadLastSeen(context.Request, after), () => _access.HasAccess(context) && MemberChecks.StillHold(context),
+                PageFeed.ReadLastSeen(context.Request, after), poll is true, () => _access.HasAccess(context) && MemberChecks.StillHold(context),
                 _lifetime.ApplicationStopping, context.RequestAborted)));
         group.WithMetadata(PagePolicy.Start).ExcludeFromDescription();
         ((IEndpointConventionBuilder)group).Add(endpoint =>

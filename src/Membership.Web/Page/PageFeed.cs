@@ -11,6 +11,7 @@ namespace Membership.Web.Page;
 /// <summary>
 /// Sends changes to an open page: <c>cluster</c> with the status of the replicas, <c>events</c> with applied events, and <c>gone</c> when events were skipped.
 /// The id of each message with events is their last revision. After a disconnect, a browser continues from that revision.
+/// A poll begins with <c>source</c>, and ends when it has sent what is new.
 /// </summary>
 /// <remarks>
 /// <see cref="MembershipReplica.WatchAsync"/> replaces discarded events by the whole present state, which may have millions of members. A page itself requests
@@ -19,11 +20,14 @@ namespace Membership.Web.Page;
 internal sealed class PageFeed(Lazy<MembershipReplica> replica, ClusterPoller pulse)
 {
     private const int EventsMax = 100;
+    private const int MessagesPerPoll = 5;
 
     // A page that is behind by this number of revisions receives only the last events, because neither readers nor browsers can follow all of them.
     private const ulong BehindMax = 500;
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
+
+    private readonly Guid _run = Guid.NewGuid();
 
     /// <summary>
     /// Returns the last revision that the page has received; null for a new page. The revision is in a header that the browser adds, or else in the address.
@@ -32,11 +36,12 @@ internal sealed class PageFeed(Lazy<MembershipReplica> replica, ClusterPoller pu
         ulong.TryParse(request.Headers["Last-Event-ID"].ToString(), NumberStyles.None, CultureInfo.InvariantCulture, out var last) ? last : after;
 
     /// <param name="lastSeen">The last revision that the page has received.</param>
+    /// <param name="isPoll">True to end the response instead of waiting for changes.</param>
     /// <param name="hasAccess">Returns whether the reader still has access. The reader's token or membership may have been removed.</param>
     /// <param name="stopping">Cancelled when the application stops.</param>
     /// <param name="token">Cancelled when the page is closed.</param>
     public async IAsyncEnumerable<SseItem<string>> RunAsync(
-        ulong? lastSeen, Func<bool> hasAccess, CancellationToken stopping, [EnumeratorCancellation] CancellationToken token)
+        ulong? lastSeen, bool isPoll, Func<bool> hasAccess, CancellationToken stopping, [EnumeratorCancellation] CancellationToken token)
     {
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stopping, token);
 
@@ -44,6 +49,9 @@ internal sealed class PageFeed(Lazy<MembershipReplica> replica, ClusterPoller pu
         using var timer = new PeriodicTimer(Interval, TimeProvider.System);
         ClusterView? shown = null;
         var from = FirstRevision(lastSeen);
+        var status = replica.Value.Status;
+        if (isPoll) yield return Item(PageJson.Default.FeedSource, new(status.ClusterId, status.ReplicaId, _run), "source");
+        var messages = 0;
         do
         {
             var latest = pulse.Latest;
@@ -53,8 +61,9 @@ internal sealed class PageFeed(Lazy<MembershipReplica> replica, ClusterPoller pu
             if (!hasAccess()) yield break;
             if (latest is not null && latest != shown) yield return Item(PageJson.Default.ClusterView, shown = latest, "cluster");
             if (events is { } item) yield return item;
+            else if (isPoll) yield break;
         }
-        while (await NextAsync(timer, ends.Token));
+        while (isPoll ? ++messages < MessagesPerPoll : await NextAsync(timer, ends.Token));
     }
 
     // Returns null when there are no new events, and while the state is unavailable.

@@ -21,6 +21,12 @@ internal sealed record NewEvents(IEnumerable<EventView> Events);
 /// <summary>The first and the last revision that the feed has skipped.</summary>
 internal sealed record SkippedEvents(ulong From, ulong To);
 
+/// <summary>The first message of a poll.</summary>
+/// <param name="Cluster">The cluster's id.</param>
+/// <param name="Replica">The replica that responds.</param>
+/// <param name="Run">Changes when the replica's process restarts, after which its revisions may belong to another history.</param>
+internal sealed record FeedSource(string Cluster, string Replica, Guid Run);
+
 /// <summary>The reason why a query has no answer.</summary>
 internal sealed record PageError(string Error);
 
@@ -38,6 +44,7 @@ internal sealed record PageError(string Error);
 [JsonSerializable(typeof(JoinsView))]
 [JsonSerializable(typeof(NewEvents))]
 [JsonSerializable(typeof(SkippedEvents))]
+[JsonSerializable(typeof(FeedSource))]
 [JsonSerializable(typeof(PageError))]
 
 // The values of attributes are objects of this type, and of the simple types that the views have anyway.

@@ -11,6 +11,8 @@ export function findNode(id) {
   form.requestSubmit();
 }
 
+export const refreshNodes = () => form.requestSubmit();
+
 form.addEventListener("submit", async event => {
   event.preventDefault();
   const [mine, search] = [++turn, form.elements.wanted.value.trim()];

@@ -72,6 +72,14 @@ byId("audit-more").addEventListener("click", look);
 
 export const searchAudit = () => form.requestSubmit();
 
+export function resetRecords() {
+  waiting = [];
+  byId("event-list").replaceChildren();
+  byId("events-none").hidden = false;
+  byId("audit-list").replaceChildren();
+  searchAudit();
+}
+
 const timeIn = name => form.elements[name].value ? new Date(form.elements[name].value).getTime() : null;
 
 // An answer searches a limited number of records, so a rare record takes several requests.

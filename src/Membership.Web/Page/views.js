@@ -8,14 +8,29 @@ import { byId } from "./rows.js";
 const pauseMin = 1000;
 const pauseMax = 30000;
 const pausePerLoadTime = 10;
+const delayMax = 5000;
 const scrollPositions = new Map();
 let network;
 let entry = null;
 let userLoad = null;
 let isRefreshing = false;
 let isStale = false;
+let hasFailed = false;
 
-const load = isLive => network === undefined ? refreshLists().then(() => true, () => false) : loadNetwork({ isLive });
+// The times of the oldest change that no load has requested yet, and of the oldest one that a running load will show.
+let waitingSince = Infinity;
+let loadingSince = Infinity;
+
+export const isViewBehind = () => hasFailed || Date.now() - Math.min(waitingSince, loadingSince) >= delayMax;
+
+async function load(isLive) {
+  loadingSince = Math.min(loadingSince, waitingSince, Date.now());
+  waitingSince = Infinity;
+  const succeeded = await (network === undefined ? refreshLists().then(() => true, () => false) : loadNetwork({ isLive }));
+  loadingSince = Infinity;
+  hasFailed = !succeeded;
+  return succeeded;
+}
 
 // An event without a network is about a node, which may be a member. A registration alone changes only the backbone.
 export function concernsView({ action, attributes }) {
@@ -27,6 +42,7 @@ export function concernsView({ action, attributes }) {
 // Reloads at most once per second however many events arrive, less often if the server is slow, and never in a background tab.
 export async function refresh() {
   isStale = true;
+  waitingSince = Math.min(waitingSince, Date.now());
   if (isRefreshing) return;
   isRefreshing = true;
   try {
@@ -35,7 +51,7 @@ export async function refresh() {
       isStale = false;
       const started = performance.now();
       const succeeded = await load(true);
-      if (!succeeded) isStale = byId("link").dataset.state === "live";
+      if (!succeeded) isStale ||= byId("link").dataset.state !== "lost";
       const pause = succeeded ? Math.min(pauseMax, pausePerLoadTime * (performance.now() - started)) : 0;
       await new Promise(resolve => setTimeout(resolve, Math.max(pauseMin, pause)));
     }
