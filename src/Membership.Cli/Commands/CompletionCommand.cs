@@ -18,6 +18,7 @@ internal static class CompletionCommand
         "completion", "Prints a completion script for a shell. For bash: source <(membership completion bash).", [Shell],
         context =>
         {
+            context.WarnIfGiven("on a completion script", CommonOptions.Output);
             using var script = new StreamReader(typeof(CompletionCommand).Assembly.GetManifestResourceStream($"membership.{context.Get(Shell)}")!);
             context.Terminal.Write(script.ReadToEnd());
             return Task.CompletedTask;

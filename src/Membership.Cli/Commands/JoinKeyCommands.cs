@@ -79,6 +79,7 @@ internal static class JoinKeyCommands
 
     private static async Task EnrolAsync(CommandContext context, RegistryConnection registry)
     {
+        if (registry.Key is not null) context.WarnIfGiven("when a key enrols", ConnectionOptions.Node);
         var enrolling = registry.Client.EnrolNodeAsync(KeyToEnrol(context, registry), ReadKey(context), context.Cancel);
         await context.ShowAsync(
             enrolling,

@@ -165,9 +165,13 @@ internal static class NetworkCommands
         });
     }
 
-    private static string? ReadJoinToken(CommandContext context, JoinRule rule, string remedy) => rule == JoinRule.Open && JoinToken.IsGiven(context)
-        ? throw ToolException.WrongArgument($"a join token has no effect in an open network, {remedy} or give no token")
-        : JoinToken.ReadNew(context);
+    private static string? ReadJoinToken(CommandContext context, JoinRule rule, string remedy)
+    {
+        if (rule == JoinRule.Open && JoinToken.IsGiven(context))
+            throw ToolException.WrongArgument($"a join token has no effect in an open network, {remedy} or give no token");
+        if (rule != JoinRule.Token) context.WarnIfGiven($"with the join rule {rule.ToText()}", JoinToken.Options);
+        return JoinToken.ReadNew(context);
+    }
 
     private static Task PolicyAsync(CommandContext context, RegistryConnection registry)
     {

@@ -19,10 +19,13 @@ internal class RegistryCommand(
     string path, string description, IEnumerable<Symbol> symbols, Func<CommandContext, RegistryConnection, Task> runAsync)
     : ToolCommand(path, description, [.. symbols, .. ConnectionOptions.All], context => RunAsync(context, runAsync))
 {
+    protected override bool UsesProfile => true;
+
     private static async Task RunAsync(CommandContext context, Func<CommandContext, RegistryConnection, Task> runAsync)
     {
         Profile.Use(context);
         await using var registry = RegistryConnection.Open(context);
+        UnusedOptions.Check(context, registry);
         try
         {
             await NameLookup.ResolveAsync(context, registry);

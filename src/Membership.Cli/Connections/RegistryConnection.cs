@@ -47,6 +47,8 @@ internal sealed class RegistryConnection : IAsyncDisposable
 
     public bool HasToken => Key is null && Client.Identity != ClientIdentity.Anonymous;
 
+    public bool UsesTls => _options.Tls is not null;
+
     public IReadOnlyList<ReplicaEndPoint> EndPoints => _options.Replicas;
 
     /// <summary>The time limit for a request.</summary>

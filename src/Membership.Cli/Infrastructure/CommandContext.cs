@@ -14,6 +14,8 @@ internal sealed class CommandContext(ParseResult parsed, Terminal terminal, Sett
 
     public Settings Settings => settings;
 
+    public Command Command => parsed.CommandResult.Command;
+
     public OutputFormat Format => parsed.GetValue(CommonOptions.Output);
 
     /// <summary>The fields that <see cref="Show"/> appends to a result.</summary>
@@ -52,6 +54,17 @@ internal sealed class CommandContext(ParseResult parsed, Terminal terminal, Sett
 
     /// <summary>True when the option is on the command line.</summary>
     public bool Has(Option option) => parsed.GetResult(option) is { Implicit: false };
+
+    /// <summary>True when the argument is on the command line.</summary>
+    public bool Has(Argument argument) => parsed.GetResult(argument) is { Tokens.Count: > 0 };
+
+    /// <summary>Warns of each of these options that is on the command line, because this run does not use it.</summary>
+    /// <param name="circumstance">The words after "has no effect".</param>
+    /// <param name="options">The options.</param>
+    public void WarnIfGiven(string circumstance, params IEnumerable<Option> options)
+    {
+        foreach (var option in options.Where(Has)) terminal.WriteError($"warning: {option.Name} has no effect {circumstance}");
+    }
 
     /// <summary>Shows one result: a table with a name and a value on each line, or a JSON object.</summary>
     public void Show(Fields fields)

@@ -63,7 +63,8 @@ internal sealed class CommandLine(IEnumerable<ToolCommand> commands)
         }
     }
 
-    private static ToolException ToError(Exception e, CancellationToken stop) => e switch
+    /// <summary>Returns the error line and the exit code for an exception.</summary>
+    public static ToolException ToError(Exception e, CancellationToken stop) => e switch
     {
         ToolException known => known,
         OperationCanceledException when stop.IsCancellationRequested =>

@@ -28,5 +28,12 @@ internal class ToolCommand
     /// <summary>The command as the parser knows it.</summary>
     public Command Command { get; }
 
-    public Task RunAsync(CommandContext context) => _runAsync(context);
+    /// <summary>True for a command that connects to replicas.</summary>
+    protected virtual bool UsesProfile => false;
+
+    public Task RunAsync(CommandContext context)
+    {
+        if (!UsesProfile) context.WarnIfGiven("on an offline command", CommonOptions.Profile);
+        return _runAsync(context);
+    }
 }
