@@ -88,11 +88,12 @@ internal static class MemberCommands
 
         new ChangeCommand(
             "member transfer-ownership", "Makes another member the owner of an enterprise network.", [Network, NewOwner, CommonOptions.Yes],
-            (context, registry) =>
+            async (context, registry) =>
             {
                 var (network, node) = (context.Get(Network), context.Get(NewOwner));
-                context.Confirm($"node {node} will own network {network}, and the old owner cannot undo this");
-                return context.ShowAsync(
+                var owner = await RiskyChange.FindForQuestionAsync(context, registry, node);
+                context.Confirm($"node {node} {AccessWarning.WithName(owner, $"will own network {network}")}, and the old owner cannot undo this");
+                await context.ShowAsync(
                     registry.Client.TransferOwnershipAsync(network, node, context.Cancel),
                     done => new() { { "network_id", done.Network }, { "old_owner", done.OldOwner }, { "new_owner", done.NewOwner } });
             }),
@@ -104,7 +105,7 @@ internal static class MemberCommands
         var change = new RiskyChange(context, registry)
         {
             Trial = new Transaction().LeaveNetwork(node, network),
-            Consequence = $"node {node} will leave network {network} and lose its tags, values and invites there",
+            Consequence = $"will leave network {network} and lose its tags, values and invites there",
             Network = network,
             Leaving = node,
         };
@@ -118,7 +119,7 @@ internal static class MemberCommands
         var change = new RiskyChange(context, registry)
         {
             Trial = new Transaction().KickMember(network, node),
-            Consequence = $"node {node} will be removed from network {network} and lose its tags, values and invites there",
+            Consequence = $"will be removed from network {network} and lose its tags, values and invites there",
             Network = network,
             Leaving = node,
         };

@@ -56,6 +56,7 @@ internal static class NodeCommands
                 // A key registers itself without a node id. So the command ignores a node id from --node or the environment. Such an id can be set because
                 // the key is already registered.
                 var client = registry.Key is { } own && own.PublicKey == key ? registry.Client.As(ClientIdentity.NewKey(own)) : registry.Client;
+                if (client != registry.Client) context.WarnIfGiven("when a key registers itself", ConnectionOptions.Node);
                 return context.ShowAsync(
                     client.RegisterNodeAsync(key, context.Get(FirstExternalId), context.Cancel),
                     registered => new() { { "node_id", registered.Node }, { "public_key", key }, { "existing", registered.Existing } });
@@ -133,7 +134,7 @@ internal static class NodeCommands
         var change = new RiskyChange(context, registry)
         {
             Trial = new Transaction().DeregisterNode(id, allowsReturn),
-            Consequence = $"node {id} will leave every network and lose its id and its values permanently",
+            Consequence = "will leave every network and lose its id and its values permanently",
             Leaving = id,
             AllowsReturn = allowsReturn,
         };

@@ -13,6 +13,10 @@ internal static class PlanCommands
 {
     private const string Stale = "the registry or the file has changed since the plan, and nothing was applied, look at a new plan";
 
+    // Each name takes a query.
+    private const int NamesMax = 1_000;
+
+    private static readonly Option<bool> SkipMissing = new("--skip-missing") { Description = "skip listed members whose nodes are not registered" };
     private static readonly Argument<string> File = new("FILE") { Description = "the desired state, in the format that 'export' writes; - for stdin" };
     private static readonly Option<bool> Prune = new("--prune")
     {
@@ -39,10 +43,11 @@ internal static class PlanCommands
     [
         new RegistryCommand(
             "export", "Exports all networks with their members, roles, tags and policies as JSON, without secrets.", [Output, CommonOptions.Yes], ExportAsync),
-        new RegistryCommand("plan", "Shows what 'apply' would change, and which nodes would gain or lose access.", [File, Prune, OtherCluster], WithFile(PlanAsync)),
+        new RegistryCommand(
+            "plan", "Shows what 'apply' would change, and which nodes would gain or lose access.", [File, Prune, SkipMissing, OtherCluster], PlanAsync),
         new RegistryCommand(
             "apply", "Updates the registry to match a file, in one transaction. Registry admins only.",
-            [File, Prune, OtherCluster, PlanId, InParts, CommonOptions.Yes, ChangeCommand.Reason], WithFile(ApplyAsync)),
+            [File, Prune, SkipMissing, OtherCluster, PlanId, InParts, CommonOptions.Yes, ChangeCommand.Reason], ApplyAsync),
     ];
 
     private static async Task ExportAsync(CommandContext context, RegistryConnection registry)
@@ -55,33 +60,70 @@ internal static class PlanCommands
         context.Show(new() { { "file", file.Path }, { "networks", networks.Count }, { "members", networks.Sum(network => network.Members!.Count) } });
     }
 
-    private static async Task PlanAsync(CommandContext context, Func<Task<Plan>> make)
+    private static async Task PlanAsync(CommandContext context, RegistryConnection registry)
     {
-        var plan = await make();
+        var plan = await MakeAsync(context, registry, new(context.Get(File)));
         context.Show(FieldsOf(plan, context.Format));
         if (!plan.IsAtomic) context.Terminal.WriteError($"warning: {TooLarge(plan)}, so 'apply' needs --in-parts");
     }
 
-    private static async Task ApplyAsync(CommandContext context, Func<Task<Plan>> make)
+    private static async Task ApplyAsync(CommandContext context, RegistryConnection registry)
     {
-        var plan = await make();
+        var file = new PlanFile(context.Get(File));
+        var plan = await MakeAsync(context, registry, file);
         if (plan.Steps > 0)
         {
             if (context.Get(PlanId) is { } id && id != plan.Id) throw StalePlan();
-            if (Confirm(context, plan)) plan = await make() is var again && again.Id == plan.Id ? again : throw StalePlan();
-            if (plan.IsAtomic) await plan.ApplyAsync(context.Cancel);
-            else await plan.ApplyInPartsAsync(network => context.Terminal.WriteError($"applied: {network}"), context.Cancel);
+            var confirmed = plan.Id;
+            if (await ConfirmAsync(context, registry, plan)) plan = await MakeAsync(context, registry, file);
+            if (plan.Id != confirmed) throw StalePlan();
+            await WriteAsync(context, registry, file, plan);
         }
 
         context.Show(FieldsOf(plan, context.Format));
     }
 
+    private static async Task WriteAsync(CommandContext context, RegistryConnection registry, PlanFile file, Plan plan)
+    {
+        var done = 0;
+        try
+        {
+            await (plan.IsAtomic ? plan.ApplyAsync(context.Cancel) : WritePartsAsync());
+        }
+        catch (Exception e) when (e is PlanException || !plan.IsAtomic)
+        {
+            var error = e switch
+            {
+                PlanException fault => file.Explain(fault),
+                MembershipRequestException failed => RegistryErrors.Of(failed, registry.EndPoints),
+                _ => CommandLine.ToError(e, context.Cancel),
+            };
+            throw plan.IsAtomic ? error : WithProgress(context, error, done, plan.Steps);
+        }
+
+        async Task WritePartsAsync()
+        {
+            await foreach (var part in plan.ApplyPartsAsync(context.Cancel))
+            {
+                done += part.Steps;
+                context.Terminal.WriteError(part.EndsNetwork ? $"applied: {part.Network}" : $"note: {done} of {plan.Steps} steps are applied");
+            }
+        }
+    }
+
+    private static ToolException WithProgress(CommandContext context, ToolException error, int done, int steps)
+    {
+        var count = error.ExitCode is ExitCode.OutcomeUnknown or ExitCode.Interrupted ? $"at least {done}" : $"{done}";
+        var id = context.Has(PlanId) ? " with the id of a new plan" : "";
+        return new(error.ExitCode, error.Code, $"{error.Message}; {count} of {steps} steps were applied, run 'apply' again{id} to finish");
+    }
+
     // Returns true when it has asked the user, which can take any time.
-    private static bool Confirm(CommandContext context, Plan plan)
+    private static async Task<bool> ConfirmAsync(CommandContext context, RegistryConnection registry, Plan plan)
     {
         var needsParts = !plan.IsAtomic && !context.Get(InParts);
         if (context.Get(CommonOptions.Yes) && !needsParts) return false;
-        foreach (var line in plan.Changes.Concat<object>(plan.Remarks)) context.Terminal.WriteError($"{line}");
+        await ShowWithNamesAsync(context, registry, plan);
         if (needsParts && !(context.Terminal.CanAsk && context.Terminal.Ask($"{TooLarge(plan)}. Apply it network by network?", context.Cancel)))
             throw new ToolException(ExitCode.NotConfirmed, "not_confirmed", $"{TooLarge(plan)}, set --in-parts to apply it network by network");
         var deleted = plan.DeletedNetworks == 0 ? "" : $"{plan.DeletedNetworks} networks will be deleted, ";
@@ -90,9 +132,24 @@ internal static class PlanCommands
         return true;
     }
 
-    private static Func<CommandContext, RegistryConnection, Task> WithFile(Func<CommandContext, Func<Task<Plan>>, Task> run) => async (context, registry) =>
+    private static async Task ShowWithNamesAsync(CommandContext context, RegistryConnection registry, Plan plan)
     {
-        var file = new PlanFile(context.Get(File));
+        var reads = new OptionalReads(registry.Client, context.Cancel);
+        var changed = plan.Changes.OrderBy(change => change.Effect == AccessEffect.None).Select(change => change.Node).OfType<NodeId>().Distinct();
+        Dictionary<NodeId, NodeInfo> nodes = [];
+        foreach (var some in changed.Take(context.Terminal.CanAsk ? NamesMax : 0).Chunk(HeldNetwork.ParallelReads))
+        {
+            foreach (var node in (await Task.WhenAll(some.Select(reads.NodeAsync))).OfType<NodeInfo>()) nodes[node.Node] = node;
+        }
+
+        foreach (var change in plan.Changes) context.Terminal.WriteError($"{change with { Text = WithName(change.Node, change.Text) }}");
+        foreach (var remark in plan.Remarks) context.Terminal.WriteError($"{remark with { Text = WithName(remark.Node, remark.Text) }}");
+
+        string WithName(NodeId? node, string text) => AccessWarning.WithName(nodes.GetValueOrDefault(node ?? NodeId.Nobody), text);
+    }
+
+    private static async Task<Plan> MakeAsync(CommandContext context, RegistryConnection registry, PlanFile file)
+    {
         var cluster = (await registry.Client.GetStatusAsync(context.Cancel)).Require().Cluster;
         if ((file.Cluster ?? cluster) != cluster && !context.Get(OtherCluster))
         {
@@ -102,7 +159,8 @@ internal static class PlanCommands
 
         try
         {
-            await run(context, () => registry.Client.StayAt(cluster).PlanAsync(file.Networks, context.Get(Prune), context.Cancel));
+            var networks = context.Get(SkipMissing) ? [.. file.Networks.Select(WithOptionalMembers)] : file.Networks;
+            return await registry.Client.StayAt(cluster).PlanAsync(networks, context.Get(Prune), context.Cancel);
         }
         catch (PlanException e)
         {
@@ -112,7 +170,10 @@ internal static class PlanCommands
         {
             throw ToolException.WrongArgument($"{context.Get(File)} has a field that is longer than a request of 4 MiB, shorten it");
         }
-    };
+    }
+
+    private static NetworkDescription WithOptionalMembers(NetworkDescription network) =>
+        network with { Members = network.Members?.Select(member => member with { IsOptional = true }).ToList() };
 
     private static Fields FieldsOf(Plan plan, OutputFormat format) => new()
     {

@@ -65,7 +65,12 @@ internal sealed partial class PlanFile
 
         var message = $"{line}{place}: {fault.Problem}{found}";
         if (fault.Code == Code.InvalidArgument) return ToolException.WrongArgument($"{message}, correct it");
-        var advice = fault.Code is Code.TagInvalid or Code.TooManyTags ? "correct it" : Advice.For(fault.Code);
+        var advice = fault.Code switch
+        {
+            Code.TagInvalid or Code.TooManyTags => "correct it",
+            Code.NodeNotFound => "correct the file or set --skip-missing",
+            _ => Advice.For(fault.Code),
+        };
         return new(ExitCode.Refused, fault.Code.ToName(), $"{message}, {advice}");
     }
 

@@ -21,7 +21,7 @@ internal sealed class RiskyChange(CommandContext context, RegistryConnection reg
     /// <summary>The same change as a transaction, for the dry run.</summary>
     public required Transaction Trial { get; init; }
 
-    /// <summary>The sentence for the confirmation.</summary>
+    /// <summary>The sentence for the confirmation. If a node leaves or is suspended, only the words after that node.</summary>
     public required string Consequence { get; init; }
 
     /// <summary>The network; null for all networks of the node.</summary>
@@ -35,6 +35,10 @@ internal sealed class RiskyChange(CommandContext context, RegistryConnection reg
 
     public bool AllowsReturn { get; init; }
 
+    private NodeId? Target => Leaving ?? Suspending;
+
+    private string Question => Target is { } id ? $"node {id} {AccessWarning.WithName(_node, Consequence)}" : Consequence;
+
     private bool IsDryRun => context.Get(CommonOptions.DryRun);
 
     private bool IsReviewed => IsDryRun || context.WillAsk;
@@ -42,18 +46,22 @@ internal sealed class RiskyChange(CommandContext context, RegistryConnection reg
     /// <summary>Returns the line for a warning about a network.</summary>
     public static string LineOf(string network, AccessWarning warning) => $"warning: {network}: {warning}";
 
+    /// <summary>Looks up a node if the user will be asked about it, so that the question can show its name.</summary>
+    public static async Task<NodeInfo?> FindForQuestionAsync(CommandContext context, RegistryConnection registry, NodeId? node) =>
+        context.WillAsk && node is { } id ? await new OptionalReads(registry.Client, context.Cancel).NodeAsync(id) : null;
+
     /// <summary>Runs the command.</summary>
     /// <param name="change">Sends the change and shows its result.</param>
     public async Task RunAsync(Func<Task> change)
     {
         // A script needs --yes only for a departure.
-        if (Leaving is not null && !context.WillAsk) context.Confirm(Consequence);
+        if (Leaving is not null && !context.WillAsk) context.Confirm(Question);
         await ReadAsync();
         if (IsDryRun) context.Appendix.Add("preview", _lines);
         if (context.WillAsk)
         {
             Show([.. _lines, .. Warnings()]);
-            context.Confirm(Consequence);
+            context.Confirm(Question);
         }
 
         await change();
@@ -64,6 +72,8 @@ internal sealed class RiskyChange(CommandContext context, RegistryConnection reg
 
     private async Task ReadAsync()
     {
+        if (Target is { } target) _node = await _reads.NodeAsync(target);
+
         // The change itself reports a rejection. It can also succeed, as a retry with an idempotency key does.
         if (await _reads.DryRunAsync(Trial) is not { } events)
         {
@@ -71,9 +81,9 @@ internal sealed class RiskyChange(CommandContext context, RegistryConnection reg
             return;
         }
 
-        if ((Leaving ?? Suspending) is { } target) _node = await _reads.NodeAsync(target);
         var networks = await FindNetworksAsync();
-        foreach (var network in networks.Take(NetworksMax)) await ReadAsync(network, events);
+        var inherited = events.OfType<OwnerChanged>().Select(change => change.Network).ToHashSet();
+        foreach (var network in networks.OrderByDescending(network => inherited.Contains(network.Network)).Take(NetworksMax)) await ReadAsync(network, events);
         if (networks.Count > NetworksMax) _warnings.Add($"warning: the preview covers only {NetworksMax} of {networks.Count} networks");
 
         // A node can expire without being in any network.
@@ -103,6 +113,7 @@ internal sealed class RiskyChange(CommandContext context, RegistryConnection reg
             Leaving = Leaving is { } leaving ? [leaving] : [],
             Suspending = Suspending is { } suspending ? [suspending] : [],
             WarnsOfReturn = HasTarget(network) && !AllowsReturn,
+            KicksFromOpenNetwork = Network is not null && network.JoinRule == JoinRule.Open && Leaving != registry.Node,
             Events = events,
         });
         _previews.Add(preview);

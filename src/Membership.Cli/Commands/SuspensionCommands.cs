@@ -34,7 +34,7 @@ internal static class SuspensionCommands
         var change = new RiskyChange(context, registry)
         {
             Trial = new Transaction().SetMemberSuspended(network, node, suspended: true),
-            Consequence = $"node {node} will be suspended in network {network}",
+            Consequence = $"will be suspended in network {network}",
             Network = network,
             Suspending = node,
         };
@@ -47,7 +47,7 @@ internal static class SuspensionCommands
         var change = new RiskyChange(context, registry)
         {
             Trial = new Transaction().SetNodeSuspended(node, suspended: true),
-            Consequence = $"node {node} will be suspended in all networks",
+            Consequence = "will be suspended in all networks",
             Suspending = node,
         };
         return change.RunAsync(() => SetNodeAsync(context, registry, suspended: true));

@@ -68,10 +68,13 @@ internal static class ValueCommands
 
         new ChangeCommand(
             "value remove", "Removes a value.", [Name, Network, Of, CommonOptions.Yes],
-            (context, registry) =>
+            async (context, registry) =>
             {
-                context.Confirm($"the value {context.Get(Name)} of {ScopeOf(context)} will be removed");
-                return context.ShowAsync(registry.Client.RemoveValueAsync(ScopeOf(context), context.Get(Name), context.Cancel), ToFields);
+                var holder = await RiskyChange.FindForQuestionAsync(context, registry, context.Get(Of));
+                var rest = context.Get(Network) is { } network ? $"in network {network} will be removed" : "will be removed";
+                var removal = holder is null ? $"{ScopeOf(context)} will be removed" : $"node {holder.Node} {AccessWarning.WithName(holder, rest)}";
+                context.Confirm($"the value {context.Get(Name)} of {removal}");
+                await context.ShowAsync(registry.Client.RemoveValueAsync(ScopeOf(context), context.Get(Name), context.Cancel), ToFields);
             }),
 
         new RegistryCommand(

@@ -24,9 +24,9 @@ internal static class ExitCodes
     public static IReadOnlyList<(ExitCode Code, string Meaning)> All { get; } =
     [
         (ExitCode.Ok, "success"),
-        (ExitCode.Refused, "the registry rejected the request and nothing changed; the error line starts with the error code"),
+        (ExitCode.Refused, "the registry rejected the request and nothing changed, except for finished parts of `apply`; the error line starts with the code"),
         (ExitCode.WrongArgument, "an argument is invalid or missing; nothing was sent"),
-        (ExitCode.Unavailable, "timed out because all replicas were unreachable, overloaded or without a leader; nothing changed, so it is safe to retry"),
+        (ExitCode.Unavailable, "timed out because all replicas were unreachable, overloaded or without a leader; the request had no effect, so retry it"),
         (ExitCode.OutcomeUnknown, "outcome unknown: the request was sent, but no response arrived; the error line says how to check"),
         (ExitCode.Corrupt, "a file or response is corrupt (bad checksum or format)"),
         (ExitCode.Unhealthy, "`health` found a problem"),

@@ -16,6 +16,11 @@ internal sealed record AccessChange(string Name, NetworkInfo? Network)
     /// <summary>All members after the change, with their tags; null when nobody joins and no tag changes.</summary>
     public IReadOnlyDictionary<NodeId, IReadOnlyList<string>>? FinalTags { get; init; }
 
+    public IReadOnlyList<NodeInfo> Joining { get; init; } = [];
+
+    /// <summary>True when the leaving members are forced out, stay registered, and the network is open afterwards.</summary>
+    public bool KicksFromOpenNetwork { get; init; }
+
     public HashSet<NodeId> Leaving { get; init; } = [];
 
     public HashSet<NodeId> Suspending { get; init; } = [];
@@ -23,7 +28,7 @@ internal sealed record AccessChange(string Name, NetworkInfo? Network)
     /// <summary>False when a return with a join key needs no warning, as after a cleanup.</summary>
     public bool WarnsOfReturn { get; init; } = true;
 
-    /// <summary>The events of a dry run. They may cover only a part of the change.</summary>
+    /// <summary>The events of the dry runs.</summary>
     public IReadOnlyList<Event> Events { get; init; } = [];
 
     public PeerRules FormerRules => Network?.PeerRules ?? PeerRules.Everybody;
@@ -35,6 +40,17 @@ internal sealed record AccessChange(string Name, NetworkInfo? Network)
 /// <param name="Advice">What a user of the CLI can do about it; null for nothing.</param>
 internal sealed record AccessWarning(NodeId? Node, string Text, string? Advice = null)
 {
+    private const int NodesShown = 5;
+
+    public static string ListOf(IReadOnlyCollection<NodeId> nodes, int max = NodesShown)
+    {
+        var shown = $"{(nodes.Count == 1 ? "node" : "nodes")} {string.Join(", ", nodes.Take(max))}";
+        return nodes.Count > max ? $"{shown} and {nodes.Count - max} more" : shown;
+    }
+
+    /// <summary>Puts the name of a node, if it has one, before the words that follow its id.</summary>
+    public static string WithName(NodeInfo? node, string text) => node?.ExternalId is { Length: > 0 } name ? $"('{name}') {text}" : text;
+
     public static string NameOf(JoinKeyInfo key) => key.Label.Length == 0 ? $"join key {key.KeyId}" : $"join key {key.KeyId} ('{key.Label}')";
 
     public override string ToString()

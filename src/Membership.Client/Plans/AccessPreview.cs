@@ -1,3 +1,5 @@
+using Membership.Events;
+
 namespace Membership.Client;
 
 /// <summary>
@@ -25,6 +27,9 @@ internal sealed class AccessPreview
     /// <summary>The pairs of peers that are gained and lost; null when the members were not read.</summary>
     public PeerChange? Peers { get; private set; }
 
+    /// <summary>The number of removals that the change clears by admitting their machines.</summary>
+    public int ClearedRemovals { get; private set; }
+
     /// <summary>A line for each rule that is removed or added, and one that counts the pairs of peers.</summary>
     public IEnumerable<PlannedChange> Changes
     {
@@ -46,6 +51,8 @@ internal sealed class AccessPreview
         if (change.Members is { } members) await preview.ReadMembersAsync(members).ConfigureAwait(false);
         if (change.Rules is { IsDefault: false } rules && rules.Connects([], []))
             preview._warnings.Add(new(null, "the peer rule *:* connects all members, so the other rules have no effect"));
+        await preview.WarnOfSuccessorAsync().ConfigureAwait(false);
+        if (change is { KicksFromOpenNetwork: true, Leaving.Count: > 0 }) preview.WarnOfOpenNetwork();
         if (change.Network is { } network) await preview.ReadSecretsAsync(network).ConfigureAwait(false);
         return preview;
     }
@@ -79,7 +86,7 @@ internal sealed class AccessPreview
     {
         var final = _change.FinalTags ?? TagsOf(members.Values.Where(member => !_change.Leaving.Contains(member.Node)));
         HashSet<NodeId> suspended = [.. _change.Suspending, .. members.Values.Where(member => member.IsSuspended).Select(member => member.Node)];
-        foreach (var node in await FindSuspendedAsync([.. final.Keys.Where(node => !members.ContainsKey(node))]).ConfigureAwait(false))
+        foreach (var node in await ReadJoiningAsync().ConfigureAwait(false))
         {
             if (suspended.Add(node)) _warnings.Add(new(node, "was suspended earlier, and stays so after it joins"));
         }
@@ -95,21 +102,36 @@ internal sealed class AccessPreview
         foreach (var tag in unused) _warnings.Add(new(null, $"no member has the tag {tag} of the peer rules"));
     }
 
-    // A new member is suspended if its node is, or if it was suspended when it left.
-    private async Task<List<NodeId>> FindSuspendedAsync(NodeId[] joining)
+    // Returns the new members that are suspended, because their node is, or because they were when they left.
+    private async Task<List<NodeId>> ReadJoiningAsync()
     {
-        List<NodeId> suspended = [];
-        if (joining.Length == 0) return suspended;
-        var removals = _change.Network is null ? null : await _reads.RemovalsAsync(Id).ConfigureAwait(false);
-        var pairs = (removals ?? []).Where(removal => removal.Cause == RemovalCause.Suspended).Select(removal => removal.PublicKey).ToHashSet();
-        foreach (var some in joining.Chunk(HeldNetwork.ParallelReads))
+        var joining = _change.Joining;
+        Dictionary<PublicKey, RemovalInfo> removals = [];
+        if (joining.Count > 0 && _change.Network is not null)
         {
-            var nodes = await Task.WhenAll(some.Select(_reads.NodeAsync)).ConfigureAwait(false);
-            suspended.AddRange(nodes.OfType<NodeInfo>().Where(node => node.IsSuspended || pairs.Contains(node.PublicKey)).Select(node => node.Node));
+            foreach (var removal in await _reads.RemovalsAsync(Id).ConfigureAwait(false) ?? []) removals[removal.PublicKey] = removal;
+            _warnings.AddRange(await Readmissions.ReadAsync(_reads, Id, joining, removals).ConfigureAwait(false));
+            ClearedRemovals = joining.Count(node => removals.ContainsKey(node.PublicKey));
         }
 
-        return suspended;
+        var suspended = joining.Where(node => node.IsSuspended || removals.GetValueOrDefault(node.PublicKey)?.Cause == RemovalCause.Suspended);
+        return [.. suspended.Select(node => node.Node)];
     }
+
+    private async Task WarnOfSuccessorAsync()
+    {
+        foreach (var change in _change.Events.OfType<OwnerChanged>().Where(one => one.Network == Id && _change.Leaving.Contains(one.OldOwner)))
+        {
+            var successor = await _reads.NodeAsync(change.NewOwner).ConfigureAwait(false);
+            var text = AccessWarning.WithName(successor, $"becomes the owner in place of node {change.OldOwner}");
+            _warnings.Add(new(change.NewOwner, text, $"a registry admin can choose another with 'membership member set {Id} NODE owner'"));
+        }
+    }
+
+    private void WarnOfOpenNetwork() => _warnings.Add(new(
+        null,
+        $"the join rule is open, so {AccessWarning.ListOf(_change.Leaving)} can rejoin at any time",
+        $"change it with 'membership network join-rule {Id} RULE'"));
 
     private async Task WarnOfExpiryAsync(MemberInfo member)
     {

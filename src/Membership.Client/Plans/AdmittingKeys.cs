@@ -1,10 +1,10 @@
+using Membership.Events;
+
 namespace Membership.Client;
 
 /// <summary>The valid join keys that have admitted some nodes. A machine that still has such a key can return under a new key pair.</summary>
 internal sealed class AdmittingKeys
 {
-    private const int NodesShown = 5;
-
     private readonly NetworkId _network;
     private readonly HashSet<NodeId> _unexplained;
     private readonly Dictionary<uint, (JoinKeyInfo Key, SortedSet<NodeId> Nodes)> _reusable;
@@ -21,9 +21,9 @@ internal sealed class AdmittingKeys
     {
         var found = new AdmittingKeys(network, nodes, keys);
         if (nodes.Count == 0 || found._reusable.Count == 0) return found;
-        foreach (var joined in await reads.AdmissionsAsync(network, nodes.Count == 1 ? nodes.First() : null).ConfigureAwait(false) ?? [])
+        foreach (var (_, admission) in await reads.AuditAsync(network, "network.joined", nodes).ConfigureAwait(false) ?? [])
         {
-            if (joined.KeyId is { } key && nodes.Contains(joined.Node)) found.Add(key, joined.Node);
+            if (admission is NetworkJoined { KeyId: { } key } joined) found.Add(key, joined.Node);
         }
 
         return found;
@@ -40,18 +40,12 @@ internal sealed class AdmittingKeys
     {
         foreach (var (key, nodes) in _reusable.Values.Where(held => held.Nodes.Count > 0))
         {
-            var text = $"{AccessWarning.NameOf(key)} admitted {ListOf(nodes)}, which can use it to join again under a new key pair";
+            var text = $"{AccessWarning.NameOf(key)} admitted {AccessWarning.ListOf(nodes)}, which can use it to join again under a new key pair";
             yield return new(null, text, $"revoke it with 'membership join-key revoke {_network} {key.KeyId}'");
         }
 
         if (_unexplained.Count == 0 || _reusable.Count == 0) yield break;
-        var unknown = $"{ListOf(_unexplained)} may know a reusable join key, and could then join again under a new key pair";
+        var unknown = $"{AccessWarning.ListOf(_unexplained)} may know a reusable join key, and could then join again under a new key pair";
         yield return new(null, unknown, $"see 'membership join-key list {_network}'");
-    }
-
-    private static string ListOf(IReadOnlyCollection<NodeId> nodes)
-    {
-        var shown = $"{(nodes.Count == 1 ? "node" : "nodes")} {string.Join(", ", nodes.Take(NodesShown))}";
-        return nodes.Count > NodesShown ? $"{shown} and {nodes.Count - NodesShown} more" : shown;
     }
 }

@@ -9,13 +9,21 @@ namespace Membership.Client;
 /// <param name="Requests">The number of join requests.</param>
 internal sealed record Belongings(Dictionary<NodeId, int> Values, Dictionary<NodeId, int> Keys, Dictionary<NodeId, int> Invites, int Requests)
 {
+    /// <summary>The size of each member's values in the state.</summary>
+    public required Dictionary<NodeId, long> ValueBytes { get; init; }
+
     /// <exception cref="MembershipRequestException">A request was rejected.</exception>
     public static async Task<Belongings> ReadAsync(IMembership membership, NetworkId network, CancellationToken cancel)
     {
-        var values = await membership.EnumerateValuesAsync(new(network) { Nested = true }, cancel: cancel).Select(value => value.Scope.Node).ToListAsync(cancel).ConfigureAwait(false);
+        var values = await membership.EnumerateValuesAsync(new(network) { Nested = true }, cancel: cancel)
+            .Select(value => (value.Scope.Node, Bytes: PlanLimits.ValueBytes + value.Content.Bytes.Length)).ToListAsync(cancel).ConfigureAwait(false);
         var invites = await membership.EnumerateInvitesAsync(network, cancel: cancel).Select(invite => (NodeId?)invite.Inviter).ToListAsync(cancel).ConfigureAwait(false);
         var keys = (await membership.ListJoinKeysAsync(network, cancel: cancel).ConfigureAwait(false)).Require().Select(key => key.Creator);
-        return new(CountOf(values), CountOf(keys), CountOf(invites), (await membership.ListJoinRequestsAsync(network, cancel: cancel).ConfigureAwait(false)).Require().Length);
+        var requests = (await membership.ListJoinRequestsAsync(network, cancel: cancel).ConfigureAwait(false)).Require();
+        return new(CountOf(values.Select(value => value.Node)), CountOf(keys), CountOf(invites), requests.Length)
+        {
+            ValueBytes = values.AggregateBy(value => value.Node ?? NodeId.Nobody, 0L, (sum, value) => sum + value.Bytes).ToDictionary(),
+        };
     }
 
     /// <summary>Returns all that the deletion of the network removes beside its members.</summary>

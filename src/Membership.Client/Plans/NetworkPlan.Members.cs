@@ -1,4 +1,5 @@
 using System.Globalization;
+using Membership.State;
 
 namespace Membership.Client;
 
@@ -20,9 +21,6 @@ internal sealed partial class NetworkPlan
 
     // The suspended members after the steps so far.
     private readonly HashSet<NodeId> _suspended;
-
-    // The tags that members have between the two steps of a change.
-    private readonly Dictionary<NodeId, string[]> _keptTags = [];
 
     private NodeId? _formerOwner;
 
@@ -79,7 +77,7 @@ internal sealed partial class NetworkPlan
         return _basis.IsLasting(member) ? "" : " until its lease lapses";
     }
 
-    // Sets the owner, removes and suspends members, and replaces the peer rules.
+    // Sets the owner, removes and suspends members, and replaces the peer rules. A plan in parts also changes the tags that the rules name.
     private void MakeRoom(NodeId? owner)
     {
         var (listed, former, removed) = (_listed.Select(member => member.Node).ToHashSet(), _formerOwner = Owner, FindRemoved());
@@ -88,9 +86,10 @@ internal sealed partial class NetworkPlan
         var (count, max) = (_members.Count - removed.Count + listed.Count(node => !_members.ContainsKey(node)), _wanted.MaxMembers ?? _now.MaxMembers);
         if (max > 0 && count > max) throw Fault("max_members", $"the network would have {count} members, and allows {max}");
 
-        var leavesEarly = removed.ToLookup(node => HasPeerRules && node != former);
+        var leavesEarly = removed.ToLookup(node => OrdersAccess && node != former);
         foreach (var node in leavesEarly[true]) Remove(node);
         foreach (var member in _listed.Where(member => member.Node != former && _held.ContainsKey(member.Node))) Suspend(member);
+        Retag(_order?.Early);
 
         // The owner changes first, because an owner cannot leave. A full network needs room for a new one.
         var first = Steps.Count;
@@ -100,9 +99,13 @@ internal sealed partial class NetworkPlan
         foreach (var node in leavesEarly[false]) Remove(node);
         foreach (var member in _listed.Where(member => member.Node == former)) Suspend(member);
         SetPeerRules();
+        Retag(_order?.WithRules);
+        if (_order is not null && _wanted.MaxMembers is null) SetMaxMembers(max!.Value);
+        RestoreEnterprise(first);
 
         // A new owner must meet neither the former rules, nor a former owner that goes.
-        if (HasPeerRules) KeepTogether(first);
+        if (OrdersAccess) KeepTogether(first);
+        Retag(_order?.Late);
     }
 
     private void Remove(NodeId node)
@@ -110,7 +113,7 @@ internal sealed partial class NetworkPlan
         Guard(node);
         Note("loses access", node, AccessEffect.Loses);
         Removes(all => all.OfMember(node, leaves: true));
-        Add("members", (all, network) => all.LeaveNetwork(node, network));
+        Add("members", (all, network) => all.LeaveNetwork(node, network), growth: -PlanLimits.BytesOf(_members[node].Tags));
         _members.Remove(node);
     }
 
@@ -119,24 +122,17 @@ internal sealed partial class NetworkPlan
         var node = member.Node;
         if (!member.IsSuspended || !_suspended.Add(node)) return;
         if (_members[node].Role == Role.Owner) throw Fault("suspended", "an owner cannot be suspended", node);
+        var first = Steps.Count;
         SetEnterprise(true);
         Guard(node);
         Note("is suspended", node);
         Add("suspended", (all, network) => all.SetMemberSuspended(network, node, suspended: true), node);
+        RestoreEnterprise(first);
     }
 
-    // Takes from each member the tags that it loses, before any member gains one.
-    private void DropTags()
+    private void Retag(IEnumerable<(NodeId Node, string[] Tags)>? changes)
     {
-        var named = Mesh.TagsOf(FormerRules);
-        named.UnionWith(Mesh.TagsOf(FinalRules));
-        foreach (var member in _listed)
-        {
-            if (member.Tags is not { } tags || !_held.TryGetValue(member.Node, out var held) || !named.Overlaps(held.Tags.Except(tags))) continue;
-            string[] kept = [.. tags.Intersect(held.Tags)];
-            _keptTags[member.Node] = kept;
-            AddTags(member.Node, kept);
-        }
+        foreach (var (node, tags) in changes ?? []) SetTags(node, tags);
     }
 
     private void SetMembers()
@@ -182,7 +178,7 @@ internal sealed partial class NetworkPlan
         if (!isMember && !Id.IsBackbone) _guards.Add(Condition.Absent(Scope.Of(Id, node)));
         Guard(node);
         var first = Steps.Count;
-        Add(isMember ? "role" : "node_id", (all, network) => all.SetMember(network, node, role), node);
+        Add(isMember ? "role" : "node_id", (all, network) => all.SetMember(network, node, role), node, growth: isMember ? null : PlanLimits.BytesOf([]));
         _members[node] = (role, held.Tags ?? []);
         if (!isMember) SetFirstTerms(member, first);
     }
@@ -203,7 +199,8 @@ internal sealed partial class NetworkPlan
         if (member.Expiry is not { } expiry || expiry == present) return;
         Guard(node);
         Note($"expiry: {TextOf(present)} -> {TextOf(expiry)}", node);
-        Add("expires_at", (all, network) => all.SetMemberExpiry(network, node, expiry), node);
+        var growth = present == Expiry.Never ? RecordBytes.Expiry + RecordBytes.ExpiringMember : 0;
+        Add("expires_at", (all, network) => all.SetMemberExpiry(network, node, expiry), node, growth: growth);
         _expiries[node] = expiry;
     }
 
@@ -211,19 +208,15 @@ internal sealed partial class NetworkPlan
     {
         if (tags is null || tags.SequenceEqual(_members[node].Tags)) return;
 
-        // The dry run of a large plan does not reach every member.
+        // The registry's rejection would not say what is wrong with the tags.
         if (tags.Length > Limits.Production.TagsMax)
             throw new PlanException(new(Name, node, "tags"), Code.TooManyTags, $"a member can have {Limits.Production.TagsMax} tags, not {tags.Length}");
         if (TagFormat.FindProblem(tags) is { } problem) throw new PlanException(new(Name, node, "tags"), Code.TagInvalid, problem);
         Note($"tags: {ListOf(_members[node].Tags)} -> {ListOf(tags)}", node);
-        _members[node] = _members[node] with { Tags = tags };
-        if (!_keptTags.TryGetValue(node, out var kept) || !tags.SequenceEqual(kept)) AddTags(node, tags);
-    }
-
-    private void AddTags(NodeId node, string[] tags)
-    {
         Guard(node);
-        Add("tags", (all, network) => all.SetMemberTags(network, node, tags), node, tags.Sum(tag => 3 + tag.Length));
+        var growth = PlanLimits.BytesOf(tags) - PlanLimits.BytesOf(_members[node].Tags);
+        Add("tags", (all, network) => all.SetMemberTags(network, node, tags), node, tags.Sum(tag => 3 + tag.Length), growth);
+        _members[node] = _members[node] with { Tags = tags };
     }
 
     private void Guard(NodeId node)

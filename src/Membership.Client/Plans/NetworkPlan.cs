@@ -3,16 +3,20 @@ using System.Text;
 using System.Text.Json;
 using Membership.Events;
 using Membership.Protocol.Json;
+using Membership.State;
 
 namespace Membership.Client;
 
 /// <summary>Compares the description of one network with the registry, and lists the steps that remove the differences.</summary>
 /// <remarks>
-/// With peer rules, the steps first only take away, then replace the rules, and then only add. So between two transactions, each pair of peers is one that
-/// the network had before, or one that the description allows.
+/// A plan in parts first removes and suspends members, then changes tags and rules in a <see cref="TagOrder"/>, and finally adds members. So between two
+/// transactions, each pair of peers is one that the network had before, or one that the description allows.
 /// </remarks>
 internal sealed partial class NetworkPlan
 {
+    // The most steps that the owners and the rules take in their shared transaction.
+    private const int OwnerAndRulesSteps = 12;
+
     private readonly NetworkDescription _wanted;
     private readonly PlanBasis _basis;
     private readonly NetworkInfo? _info;
@@ -20,6 +24,9 @@ internal sealed partial class NetworkPlan
 
     // The changes that may remove further records, each with the words for these records.
     private readonly Dictionary<PlannedChange, Func<Belongings, IEnumerable<string>>> _losses = [];
+
+    // Null when the steps are meant for one transaction.
+    private readonly TagOrder? _order;
 
     // The settings after the steps so far.
     private NetworkDescription _now;
@@ -29,8 +36,10 @@ internal sealed partial class NetworkPlan
 
     private List<PlannedChange> _previewed = [];
 
-    private NetworkPlan(NetworkDescription wanted, HeldNetwork? held, PlanBasis basis)
+    private NetworkPlan(NetworkDescription wanted, HeldNetwork? held, PlanBasis basis, TagOrder? order = null)
     {
+        Held = held;
+        _order = order;
         (_wanted, _basis, Id) = (wanted, basis, held?.Id ?? default);
         _info = held?.Info;
         _now = held?.Settings ?? new(wanted.Name) { Enterprise = false, MaxMembers = 0, AllowedPorts = [], Description = "", ExprPolicy = "", Roles = [] };
@@ -48,7 +57,22 @@ internal sealed partial class NetworkPlan
     /// <summary>The id; the default value for a new network.</summary>
     public NetworkId Id { get; }
 
-    public List<PlanStep> Steps { get; } = [];
+    public NetworkDescription Wanted => _wanted;
+
+    /// <summary>The network in the registry; null for a new one.</summary>
+    public HeldNetwork? Held { get; }
+
+    public bool IsRenamed => Held is not null && Held.Settings.Name != Name;
+
+    public IEnumerable<NodeId> FinalMembers => _members.Keys;
+
+    public List<PlanStep> Steps { get; private set; } = [];
+
+    /// <summary>Warns that members can lose peers between the parts; null when they keep them.</summary>
+    public PlanRemark? Disruption { get; private set; }
+
+    /// <summary>An estimate of the bytes that the plan frees beside those of its steps: cleared removals, and the values of departing members.</summary>
+    public long ClearedBytes { get; private set; }
 
     /// <summary>The changes that the plan id covers.</summary>
     public List<PlannedChange> Changes { get; private set; } = [];
@@ -68,17 +92,17 @@ internal sealed partial class NetworkPlan
 
     private bool HasPeerRules => !FormerRules.IsDefault || !FinalRules.IsDefault;
 
+    private bool OrdersAccess => HasPeerRules || _order is not null;
+
     /// <summary>Plans a network of the description.</summary>
     /// <param name="wanted">The description.</param>
     /// <param name="held">The network in the registry; null when it does not exist.</param>
     /// <param name="basis">The facts of the whole plan.</param>
-    /// <param name="stepsMax">A lower limit of steps than that of a transaction.</param>
     /// <exception cref="PlanException">The description contradicts itself or the network.</exception>
-    public static NetworkPlan Of(NetworkDescription wanted, HeldNetwork? held, PlanBasis basis, int stepsMax = int.MaxValue)
+    public static NetworkPlan Of(NetworkDescription wanted, HeldNetwork? held, PlanBasis basis)
     {
-        // A change of tags can take two steps, which only a plan with several transactions needs.
-        var plan = Make(wanted, held, basis, splitsTags: false);
-        if (plan.HasPeerRules && new PlanBatch(stepsMax).Fill(plan.Steps, plan.Id) < plan.Steps.Count) plan = Make(wanted, held, basis, splitsTags: true);
+        var plan = Make(wanted, held, basis);
+        plan.Split(mayAddTags: true);
         if (wanted.PeerRules is null && plan.HasPeerRules) plan.Remark($"keeps its peer rules {ListOf(plan.FormerRules.Pairs)}, which are not listed");
         return plan;
     }
@@ -97,6 +121,33 @@ internal sealed partial class NetworkPlan
         return plan;
     }
 
+    /// <summary>Returns the steps of each transaction.</summary>
+    public IEnumerable<List<PlanStep>> Parts()
+    {
+        for (var done = 0; done < Steps.Count;)
+        {
+            var count = new PlanBatch(_basis.StepsMax).Fill(Steps.Skip(done), Id);
+            yield return Steps.GetRange(done, count);
+            done += count;
+        }
+    }
+
+    /// <summary>If one transaction cannot hold the steps, replaces them with steps that can be interrupted. The changes stay the same.</summary>
+    /// <param name="mayAddTags">True to let members hold former and final tags at once.</param>
+    public void Split(bool mayAddTags)
+    {
+        if (!Parts().Skip(1).Any()) return;
+        var before = _held.Values.Where(member => !member.IsSuspended).ToDictionary(member => member.Node, member => (IReadOnlyList<string>)member.Tags);
+        var after = _members.Where(member => !_suspended.Contains(member.Key)).ToDictionary(member => member.Key, member => member.Value.Tags);
+        var withRulesMax = Math.Min(_basis.StepsMax, Limits.Production.TransactionStepsMax - OwnerAndRulesSteps);
+        var owners = new[] { _formerOwner, Owner }.OfType<NodeId>().Distinct();
+        var order = TagOrder.Of(new(FormerRules, before), new(FinalRules, after), owners, withRulesMax, mayAddTags);
+        Steps.Clear();
+        Steps = Make(_wanted, Held, _basis, order).Steps;
+        var cause = mayAddTags ? "the plan found no safe order for their tags" : "the state has no capacity for their old and new tags together";
+        Disruption = order.Disrupted == 0 ? null : new(Name, null, $"{order.Disrupted} members can lose peers between the parts, because {cause}");
+    }
+
     /// <summary>Adds a line after each change that removes further records.</summary>
     /// <exception cref="MembershipRequestException">A request was rejected.</exception>
     public async Task ListLossesAsync(IMembership membership, CancellationToken cancel)
@@ -104,6 +155,7 @@ internal sealed partial class NetworkPlan
         if (_losses.Count == 0) return;
         var belongings = await Belongings.ReadAsync(membership, Id, cancel).ConfigureAwait(false);
         Changes = [.. Changes.SelectMany(WithLosses)];
+        ClearedBytes += _held.Keys.Where(node => !_members.ContainsKey(node)).Sum(node => belongings.ValueBytes.GetValueOrDefault(node));
 
         PlannedChange[] WithLosses(PlannedChange change) => _losses.TryGetValue(change, out var find) && string.Join(", ", find(belongings)) is { Length: > 0 } text
             ? [change, new(Name, change.Node, AccessEffect.None, $"loses {text}") { Deletes = true }]
@@ -126,19 +178,23 @@ internal sealed partial class NetworkPlan
             Members = _held,
             FinalTags = _members.ToDictionary(member => member.Key, member => member.Value.Tags),
             Leaving = IsDeletion ? [] : [.. _held.Keys.Where(node => !_members.ContainsKey(node))],
+            Joining = [.. _members.Keys.Where(node => !_held.ContainsKey(node)).Select(_basis.Joining.GetValueOrDefault).OfType<NodeInfo>()],
+            KicksFromOpenNetwork = (_wanted.JoinRule ?? _info?.JoinRule) == JoinRule.Open,
             Suspending = suspending,
             Events = events,
         };
         var preview = await AccessPreview.ReadAsync(reads, change).ConfigureAwait(false);
         Peers = preview.Peers.GetValueOrDefault();
+        ClearedBytes += preview.ClearedRemovals * PlanLimits.RemovalBytes;
         if (HasPeerRules) _previewed = [.. preview.Changes];
         foreach (var warning in preview.Warnings) Remark(warning.Text, warning.Node);
         if (reads.Warning is { } incomplete) Remark(incomplete);
     }
 
-    private static NetworkPlan Make(NetworkDescription wanted, HeldNetwork? held, PlanBasis basis, bool splitsTags)
+    /// <summary>Lists the steps for one transaction or, with an order, for several.</summary>
+    public static NetworkPlan Make(NetworkDescription wanted, HeldNetwork? held, PlanBasis basis, TagOrder? order = null)
     {
-        var plan = new NetworkPlan(wanted, held, basis);
+        var plan = new NetworkPlan(wanted, held, basis, order);
         plan.SetName(isNew: held is null);
         var enterprise = wanted.Enterprise ?? plan._now.Enterprise!.Value;
         if (!enterprise && (wanted.JoinRule ?? plan._now.JoinRule)?.HasInvites() is true) throw plan.Fault("enterprise", "this join rule needs the value true");
@@ -149,15 +205,16 @@ internal sealed partial class NetworkPlan
         else if (wanted.Rules is { } rules && rules != held.Settings.Rules) throw plan.Fault("rules", "they cannot change after the creation of the network");
 
         // Strangers must not join under the former peer rules.
-        var opensLate = plan.HasPeerRules && wanted.JoinRule == JoinRule.Open;
+        var opensLate = plan.OrdersAccess && wanted.JoinRule == JoinRule.Open;
         if (!opensLate) plan.SetJoinRule();
-        if (splitsTags) plan.DropTags();
         plan.MakeRoom(owner);
         if (opensLate) plan.SetJoinRule();
 
-        // The settings are final before members join, so a plan that fails between two transactions leaves no provisional setting for long.
+        // The settings are final before members join, because the member limit may rise.
+        var first = plan.Steps.Count;
         plan.SetPolicy(held?.Settings.MaxMembers ?? 0);
         plan.SetDocuments();
+        plan.RestoreEnterprise(first);
         plan.SetEnterprise(enterprise);
         plan.SetMembers();
         plan.SetEnterprise(enterprise);
@@ -216,7 +273,8 @@ internal sealed partial class NetworkPlan
             ExprPolicy = Quote(_wanted.ExprPolicy),
         };
         var first = Steps.Count;
-        Steps.Add(new(new(Name, null, "name"), (all, _) => all.CreateNetwork(network), [], network.ExprPolicy?.Length ?? 0));
+        var growth = PlanLimits.NetworkBytes + RecordBytes.Of(Name) + PlanLimits.BytesOf([]) + (_wanted.ExprPolicy?.Length ?? 0);
+        Steps.Add(new(new(Name, null, "name"), (all, _) => all.CreateNetwork(network), [], network.ExprPolicy?.Length ?? 0) { Growth = growth });
         Changes.Insert(0, new(Name, null, AccessEffect.None, $"is created, join rule {TextOf(rule)}"));
         if (network.ExprPolicy is not null) Note("expression policy is set");
         Note("joins as owner", owner, AccessEffect.Gains);
@@ -239,6 +297,7 @@ internal sealed partial class NetworkPlan
     private void SetPolicy(uint formerMax)
     {
         var max = _wanted.MaxMembers ?? formerMax;
+        if (max != formerMax && max > Limits.Production.PolicyMembersMax) throw new PlanException(new(Name, null, "max_members"), Code.PolicyInvalid);
         if (max != formerMax) Note($"max_members: {formerMax} -> {max}");
         SetMaxMembers(max);
         if (_wanted.AllowedPorts?.Distinct().ToArray() is { } ports && !ports.SequenceEqual(_now.AllowedPorts!))
@@ -261,7 +320,7 @@ internal sealed partial class NetworkPlan
     private void ChangePolicy(string field, PolicyChange change, int bytes)
     {
         SetEnterprise(true);
-        Add(field, (all, network) => all.SetNetworkPolicy(network, change), bytes: bytes);
+        Add(field, (all, network) => all.SetNetworkPolicy(network, change), bytes: bytes, growth: 0);
     }
 
     private void SetDocuments()
@@ -270,14 +329,16 @@ internal sealed partial class NetworkPlan
         {
             var quoted = Quote(document);
             Note($"expression policy is {(quoted is null ? "removed" : "set")}");
-            Add("expr_policy", (all, network) => all.SetExprPolicy(network, quoted), bytes: quoted?.Length ?? 0);
+            var growth = document.Length - _now.ExprPolicy!.Length;
+            Add("expr_policy", (all, network) => all.SetExprPolicy(network, quoted), bytes: quoted?.Length ?? 0, growth: growth);
         }
 
         if (_wanted.Roles is not { } roles || (roles.Count == _now.Roles!.Count && roles.ToHashSet().SetEquals(_now.Roles))) return;
         foreach (var (id, role) in _now.Roles.Except(roles)) Note($"role {role.ToText()} is no longer pre-assigned to '{id}'");
         foreach (var (id, role) in roles.Except(_now.Roles)) Note($"role {role.ToText()} is pre-assigned to '{id}'");
         SetEnterprise(true);
-        Add("roles", (all, network) => all.SetRbacPreassignments(network, roles), bytes: roles.Sum(role => 40 + (6 * role.ExternalId.Length)));
+        var added = roles.Sum(RecordBytes.Of) - _now.Roles.Sum(RecordBytes.Of);
+        Add("roles", (all, network) => all.SetRbacPreassignments(network, roles), bytes: roles.Sum(role => 40 + (6 * role.ExternalId.Length)), growth: added);
     }
 
     private void SetPeerRules()
@@ -299,9 +360,17 @@ internal sealed partial class NetworkPlan
         _now = _now with { Enterprise = enterprise };
     }
 
-    private void Add(string field, Action<Transaction, NetworkRef> add, NodeId? member = null, int bytes = 0)
+    // After an interruption, the next plan would keep a provisional flag that the description omits. So the flag must not outlast its transaction.
+    private void RestoreEnterprise(int first)
     {
-        Steps.Add(new(new(Name, member, field), AddTo, [.. _guards], bytes));
+        if (_order is null || _wanted.Enterprise is not null || _info is { Enterprise: true }) return;
+        SetEnterprise(false);
+        KeepTogether(first);
+    }
+
+    private void Add(string field, Action<Transaction, NetworkRef> add, NodeId? member = null, int bytes = 0, int? growth = null)
+    {
+        Steps.Add(new(new(Name, member, field), AddTo, [.. _guards], bytes) { Growth = growth });
         _guards.Clear();
 
         NetworkRef AddTo(Transaction all, NetworkRef network)

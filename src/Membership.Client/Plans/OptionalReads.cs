@@ -1,3 +1,4 @@
+using Membership.Audit;
 using Membership.Events;
 
 namespace Membership.Client;
@@ -36,12 +37,21 @@ internal sealed class OptionalReads(IMembership membership, CancellationToken ca
 
     public Task<List<StoredValue>?> ValuesAsync(Scope scope) => TryAsync(() => membership.EnumerateValuesAsync(new(scope), cancel: cancel).ToListAsync(cancel));
 
-    /// <summary>Returns the admissions that the audit trail still has, of one node or of all.</summary>
-    public Task<List<NetworkJoined>?> AdmissionsAsync(NetworkId network, NodeId? node) => TryAsync(() => membership
-        .EnumerateAuditAsync(new() { Network = network, Node = node, Action = "network.joined" }, cancel: cancel)
-        .Select(record => new EventReader(record.Attributes).Read(record.Action))
-        .OfType<NetworkJoined>()
+    /// <summary>Returns the records of one action about some nodes, as far as the audit trail still has them.</summary>
+    public Task<List<(AuditEntry Record, Event Event)>?> AuditAsync(NetworkId network, string action, HashSet<NodeId> nodes) => TryAsync(() => membership
+        .EnumerateAuditAsync(new() { Network = network, Node = nodes.Count == 1 ? nodes.First() : null, Action = action }, cancel: cancel)
+        .Select(record => (Record: record, Event: new EventReader(record.Attributes).Read(record.Action)!))
+        .Where(one => one.Event?.Subjects.Node is { } node && nodes.Contains(node))
         .ToListAsync(cancel));
+
+    /// <summary>Returns the number of bytes that are left below the state size limit.</summary>
+    public async Task<long?> FreeBytesAsync()
+    {
+        if (membership is not MembershipClient client) return null;
+        var replicas = await TryAsync(async () => (await client.GetClusterStatusAsync(cancel).ConfigureAwait(false)).Require().ToList()).ConfigureAwait(false);
+        var newest = replicas?.MaxBy(replica => replica.Progress?.AppliedIndex);
+        return newest?.StateBytesMax - newest?.StateBytes;
+    }
 
     public Task<List<Event>?> DryRunAsync(Transaction transaction) =>
         TryAsync(async () => EventsOf((await membership.DryRunAsync(transaction, cancel).ConfigureAwait(false)).Require()));

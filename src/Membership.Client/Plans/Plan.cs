@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Membership.Events;
 
 namespace Membership.Client;
@@ -7,16 +8,19 @@ public sealed class Plan
 {
     private readonly IMembership _membership;
     private readonly IReadOnlyList<NetworkPlan> _all;
-
-    // The networks that have steps.
-    private readonly IReadOnlyList<NetworkPlan> _networks;
+    private readonly PlanBasis _basis;
 
     // Null when one transaction cannot hold the plan.
-    private readonly PlanBatch? _whole = new();
+    private readonly PlanBatch? _whole;
 
-    internal Plan(IMembership membership, IReadOnlyList<NetworkPlan> networks, string id)
+    // The networks that have steps, in the order in which they are applied.
+    private IReadOnlyList<NetworkPlan> _networks;
+
+    internal Plan(IMembership membership, IReadOnlyList<NetworkPlan> networks, PlanBasis basis, string id)
     {
         _all = networks;
+        _basis = basis;
+        _whole = new(basis.StepsMax);
         (_membership, _networks, Id) = (membership, [.. networks.Where(network => network.Steps.Count > 0)], id);
         if (!_networks.All(network => _whole.Fill(network.Steps, network.Id) == network.Steps.Count)) _whole = null;
     }
@@ -60,7 +64,8 @@ public sealed class Plan
 
     /// <summary>
     /// Makes the changes network by network, each in as few transactions as possible. After a failure, the earlier transactions stay in effect, and a new plan
-    /// has the rest.
+    /// has the rest. Between the transactions, members keep the peers that they have both before and after the plan, unless <see cref="Remarks"/> says
+    /// otherwise.
     /// </summary>
     /// <param name="progress">Receives the name of each finished network.</param>
     /// <param name="cancel">Ends the work.</param>
@@ -68,37 +73,61 @@ public sealed class Plan
     /// <exception cref="PlanException">The registry rejected a step.</exception>
     public async Task ApplyInPartsAsync(Action<string>? progress = null, CancellationToken cancel = default)
     {
-        foreach (var network in _networks)
+        await foreach (var part in ApplyPartsAsync(cancel).ConfigureAwait(false))
         {
-            for (var (done, id) = (0, network.Id); done < network.Steps.Count;)
-            {
-                var batch = new PlanBatch();
-                done += batch.Fill(network.Steps.Skip(done), id);
-                id = batch.IdOf(network.Name, batch.Require(await _membership.RunTransactionAsync(batch.Transaction, cancel).ConfigureAwait(false)));
-            }
-
-            progress?.Invoke(network.Name);
+            if (part.EndsNetwork) progress?.Invoke(part.Network);
         }
     }
 
-    /// <summary>Checks the steps by a dry run, and lists their effects. A plan that is not atomic tries the first transaction of each network.</summary>
+    /// <summary>Applies one transaction for each item that the caller reads.</summary>
+    internal async IAsyncEnumerable<(string Network, int Steps, bool EndsNetwork)> ApplyPartsAsync([EnumeratorCancellation] CancellationToken cancel)
+    {
+        foreach (var network in _networks)
+        {
+            var id = network.Id;
+            var done = 0;
+            foreach (var part in network.Parts())
+            {
+                var batch = new PlanBatch();
+                done += batch.Fill(part, id);
+                id = batch.IdOf(network.Name, batch.Require(await _membership.RunTransactionAsync(batch.Transaction, cancel).ConfigureAwait(false)));
+                yield return (network.Name, part.Count, done == network.Steps.Count);
+            }
+        }
+    }
+
+    /// <summary>Checks all changes by dry runs, and lists their effects.</summary>
     internal async Task PreviewAsync(IEnumerable<PlanRemark> remarks, CancellationToken cancel)
     {
         List<Event> events = [];
-        foreach (var batch in _whole is null ? _networks.Select(FirstOf) : Steps > 0 ? [_whole] : [])
-            events.AddRange(OptionalReads.EventsOf(batch.Require(await _membership.DryRunAsync(batch.Transaction, cancel).ConfigureAwait(false))));
+        var trials = _whole is null ? PlanTrials.Of(_networks, _basis) : [_whole];
+        foreach (var batch in trials.Where(batch => batch.Transaction.Count > 0))
+        {
+            // The preview needs none of the events that most members have.
+            var run = batch.Require(await _membership.DryRunAsync(batch.Transaction, cancel).ConfigureAwait(false));
+            events.AddRange(OptionalReads.EventsOf(run).Where(one => one is not (MemberTagsChanged or NetworkJoined or NetworkLeft)));
+        }
 
         var eventsOf = events.ToLookup(one => one.Subjects.Network);
         foreach (var some in _all.Chunk(HeldNetwork.ParallelReads))
             await Task.WhenAll(some.Select(network => network.PreviewAsync(new(_membership, cancel), [.. eventsOf[network.Id]]))).ConfigureAwait(false);
         Changes = [.. _networks.SelectMany(network => network.ShownChanges)];
+        if (!IsAtomic)
+        {
+            _networks = NetworkOrder.Of(_networks);
+            await CheckLimitsAsync(cancel).ConfigureAwait(false);
+            remarks = [.. remarks, .. NetworkOrder.FindGaps(_networks), .. _networks.Select(network => network.Disruption).OfType<PlanRemark>()];
+        }
+
         Remarks = [.. _all.SelectMany(network => network.Remarks), .. remarks];
     }
 
-    private static PlanBatch FirstOf(NetworkPlan network)
+    private async Task CheckLimitsAsync(CancellationToken cancel)
     {
-        var batch = new PlanBatch();
-        batch.Fill(network.Steps, network.Id);
-        return batch;
+        PlanLimits.CheckCounts(_networks, _basis);
+        if (await new OptionalReads(_membership, cancel).FreeBytesAsync().ConfigureAwait(false) is not { } free) return;
+        if (PlanLimits.FindOverflow(_networks, free) is null) return;
+        foreach (var network in _networks) network.Split(mayAddTags: false);
+        if (PlanLimits.FindOverflow(_networks, free) is { } overflow) throw overflow;
     }
 }

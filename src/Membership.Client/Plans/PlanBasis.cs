@@ -17,9 +17,20 @@ internal enum NodeStanding
 /// <param name="Revision">A revision from before the networks were read.</param>
 /// <param name="Now">The time of the registry.</param>
 /// <param name="Prune">True to remove the lasting members that a description lacks.</param>
-/// <param name="Nodes">The nodes of <see cref="ReadNodesAsync"/>.</param>
-internal sealed record PlanBasis(ulong Revision, DateTimeOffset Now, bool Prune, IReadOnlyDictionary<NodeId, NodeStanding> Nodes)
+internal sealed record PlanBasis(ulong Revision, DateTimeOffset Now, bool Prune)
 {
+    /// <summary>The nodes that may be gone or ephemeral.</summary>
+    public IReadOnlyDictionary<NodeId, NodeStanding> Nodes { get; private init; } = new Dictionary<NodeId, NodeStanding>();
+
+    /// <summary>The registered nodes that are listed in a network of which they are not a member.</summary>
+    public IReadOnlyDictionary<NodeId, NodeInfo> Joining { get; private init; } = new Dictionary<NodeId, NodeInfo>();
+
+    /// <summary>The number of networks in the registry.</summary>
+    public int NetworkCount { get; init; }
+
+    /// <summary>The number of steps in one part. Tests lower it.</summary>
+    public int StepsMax { get; init; } = Limits.Production.TransactionStepsMax;
+
     /// <summary>Returns true when the description gives the member an expiry that has passed.</summary>
     public bool HasExpired(MemberDescription member) => member.Expiry is { IsDate: true } expiry && expiry.Seconds <= Now.ToUnixTimeSeconds();
 
@@ -29,15 +40,32 @@ internal sealed record PlanBasis(ulong Revision, DateTimeOffset Now, bool Prune,
     /// <summary>Returns false for the members that pruning keeps: guests and ephemeral machines come and go without a description.</summary>
     public bool IsLasting(MemberInfo member) => member.Role == Role.Owner || !(member.IsTemporary || IsLeftToLease(member.Address.Node));
 
-    /// <summary>Reads the nodes that may be gone or ephemeral: those of optional members, and those that expire.</summary>
-    /// <exception cref="MembershipRequestException">A request was rejected.</exception>
-    public static async Task<Dictionary<NodeId, NodeStanding>> ReadNodesAsync(
-        IMembership membership, IEnumerable<NetworkDescription> wanted, IEnumerable<HeldNetwork> held, CancellationToken cancel)
+    /// <summary>Fails if listed nodes are not registered, unless the plan skips them. The error names all of them.</summary>
+    /// <exception cref="PlanException">A node is missing.</exception>
+    public void RequireNodes(IEnumerable<NetworkDescription> wanted)
     {
-        var members = held.SelectMany(network => network.Members).ToList();
-        var doubtful = wanted.SelectMany(network => network.Members ?? []).Where(member => member.IsOptional).Select(member => member.Node).ToHashSet();
-        doubtful.ExceptWith(members.Select(member => member.Address.Node));
-        doubtful.UnionWith(members.Where(member => member is { IsTemporary: false, ExpiresAt: not null }).Select(member => member.Address.Node));
+        List<PlanPlace> missing =
+        [
+            .. from network in wanted
+               from member in network.Members ?? []
+               where !member.IsOptional && !HasExpired(member) && Nodes.GetValueOrDefault(member.Node) == NodeStanding.Gone
+               select new PlanPlace(network.Name, member.Node, "node_id"),
+        ];
+        if (missing.Count == 0) return;
+        SortedSet<NodeId> nodes = [.. missing.Select(place => place.Member!.Value)];
+        var verb = nodes.Count == 1 ? "is" : "are";
+        throw new PlanException(missing[0], Code.NodeNotFound, $"{AccessWarning.ListOf(nodes, nodes.Count)} {verb} not registered");
+    }
+
+    /// <summary>Returns this basis with the nodes that join a network, and those that expire.</summary>
+    /// <exception cref="MembershipRequestException">A request was rejected.</exception>
+    public async Task<PlanBasis> ReadNodesAsync(
+        IMembership membership, IEnumerable<(NetworkDescription Wanted, HeldNetwork? Held)> matches, IEnumerable<HeldNetwork> held, CancellationToken cancel)
+    {
+        var absent = matches.SelectMany(match => NonMembersOf(match.Wanted, match.Held)).ToHashSet();
+        var expiring = held.SelectMany(network => network.Members).Where(member => member is { IsTemporary: false, ExpiresAt: not null });
+        var doubtful = absent.Union(expiring.Select(member => member.Node));
+        Dictionary<NodeId, NodeInfo> joining = [];
         Dictionary<NodeId, NodeStanding> nodes = [];
         foreach (var some in doubtful.Chunk(HeldNetwork.ParallelReads))
         {
@@ -47,11 +75,15 @@ internal sealed record PlanBasis(ulong Revision, DateTimeOffset Now, bool Prune,
                 // A node that peer rules hide exists, like those that need no query.
                 if (outcome.Code == Code.NotAuthorized) continue;
                 nodes[node] = outcome.Code == Code.NodeNotFound ? NodeStanding.Gone : StandingOf(outcome.Require());
+                if (outcome.IsDone && absent.Contains(node)) joining[node] = outcome.Require();
             }
         }
 
-        return nodes;
+        return this with { Nodes = nodes, Joining = joining };
     }
+
+    private static IEnumerable<NodeId> NonMembersOf(NetworkDescription wanted, HeldNetwork? held) =>
+        (wanted.Members ?? []).Select(member => member.Node).Except((held?.Members ?? []).Select(member => member.Node));
 
     private static NodeStanding StandingOf(NodeInfo node) =>
         node is { Lifetime: not null, LifetimeSetBy: not { Kind: SetterKind.Node } } ? NodeStanding.Leased : NodeStanding.Lasting;

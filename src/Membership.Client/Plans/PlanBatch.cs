@@ -9,6 +9,9 @@ internal sealed record PlanStep(PlanPlace Place, Func<Transaction, NetworkRef, N
 {
     /// <summary>True when the next step must be in the same transaction.</summary>
     public bool NeedsNext { get; init; }
+
+    /// <summary>An estimate of the bytes that the step adds to the state or frees; null when it has none.</summary>
+    public int? Growth { get; init; }
 }
 
 /// <summary>As many steps of a plan as one transaction holds.</summary>

@@ -26,12 +26,8 @@ internal sealed class SecretEffects(OptionalReads reads, AccessChange change, Ne
         var isAdmin = await reads.IsAdminAsync().ConfigureAwait(false);
         _isComplete = isAdmin;
 
-        // The dry run of a large plan misses later departures. A deregistration stands in for them, because it needs no earlier step, even for an owner.
-        var covered = change.Events.Where(one => one is NetworkLeft or MemberKicked or NodeDeregistered).Select(one => one.Subjects.Node);
-        if (isAdmin) await ProbeAsync(_revoked, change.Leaving.Except(covered), (all, node) => all.DeregisterNode(node)).ConfigureAwait(false);
-
         // A suspension has no events for the secrets that it pauses, but the departure of the suspended member would revoke exactly these.
-        await ProbeAsync(_paused, change.Suspending, SuspendAndRemove).ConfigureAwait(false);
+        await ProbeAsync(SuspendAndRemove).ConfigureAwait(false);
 
         Transaction SuspendAndRemove(Transaction all, NodeId node) => isAdmin
             ? all.SetNodeSuspended(node, suspended: true).DeregisterNode(node)
@@ -76,11 +72,11 @@ internal sealed class SecretEffects(OptionalReads reads, AccessChange change, Ne
 
     private bool Affects(NodeId? setter) => setter is { } node && (change.Leaving.Contains(node) || change.Suspending.Contains(node));
 
-    private async Task ProbeAsync(Stopped stopped, IEnumerable<NodeId> nodes, Func<Transaction, NodeId, Transaction> add)
+    private async Task ProbeAsync(Func<Transaction, NodeId, Transaction> add)
     {
-        foreach (var some in nodes.Chunk(NodesPerDryRun))
+        foreach (var some in change.Suspending.Chunk(NodesPerDryRun))
         {
-            if (await reads.DryRunAsync(some.Aggregate(new Transaction(), add)).ConfigureAwait(false) is { } events) stopped.Add(events);
+            if (await reads.DryRunAsync(some.Aggregate(new Transaction(), add)).ConfigureAwait(false) is { } events) _paused.Add(events);
             else _isComplete = false;
         }
     }

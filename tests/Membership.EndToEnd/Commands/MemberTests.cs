@@ -27,6 +27,7 @@ public sealed class MemberTests(RunningCluster cluster)
     {
         var (network, _) = await cluster.CreateAsync();
         var (first, second) = (await cluster.JoinAsync(network), await cluster.JoinAsync(network));
+        (await cluster.Client.SetJoinRuleAsync(network, JoinRule.Invite)).Require();
         (await cluster.RunAsync(first, $"member leave {network} {first.Id}")).Failed(ExitCode.NotConfirmed, "not_confirmed");
         Assert.Equal($"{network}", (await cluster.RunAsync(first, $"member leave {network} {first.Id} --yes")).Value("network_id"));
         var document = (await cluster.RunAsync($"member leave {network} {second.Id} --yes -o json")).Document();
@@ -54,6 +55,7 @@ public sealed class MemberTests(RunningCluster cluster)
     {
         var (network, owner) = await cluster.CreateAsync();
         var (first, second) = (await cluster.JoinAsync(network), await cluster.JoinAsync(network));
+        (await cluster.Client.SetJoinRuleAsync(network, JoinRule.Invite)).Require();
         (await cluster.RunAsync(owner, $"member kick {network} {first.Id}")).Failed(ExitCode.NotConfirmed, "not_confirmed");
         Assert.Equal($"{first.Id}", (await cluster.RunAsync(owner, $"member kick {network} {first.Id} --yes")).Value("target_node_id"));
         var document = (await cluster.RunAsync($"member kick {network} {second.Id} --yes -o json")).Document();

@@ -79,6 +79,22 @@ public sealed class PlanTests(RunningCluster cluster) : IClassFixture<RunningClu
     }
 
     [Fact]
+    public async Task One_error_names_all_missing_nodes_and_a_flag_skips_them()
+    {
+        var (network, _) = await cluster.CreateAsync();
+        NodeId[] retired = [(await cluster.JoinAsync(network)).Id, (await cluster.JoinAsync(network)).Id];
+        var name = (await cluster.Client.GetNetworkAsync(network)).Require().Name;
+        var members = string.Join(',', retired.Select(node => $$"""{"node_id":{{node}}}"""));
+        var file = cluster.Write($$"""{"networks":[{"name":"{{name}}","description":"new","members":[{{members}}]}]}""");
+        foreach (var node in retired) (await cluster.Client.DeregisterNodeAsync(node)).Require();
+
+        var failed = (await cluster.RunAsync($"apply {file} --yes")).Failed(ExitCode.Refused, "node_not_found");
+
+        Assert.Matches($"nodes {retired[0]}, {retired[1]} are not registered.*--skip-missing", failed.Error);
+        Assert.Equal("1", (await cluster.RunAsync($"apply {file} --yes --skip-missing")).Value("steps"));
+    }
+
+    [Fact]
     public async Task Another_cluster_needs_a_flag()
     {
         var file = cluster.Write("""{"cluster":"staging","networks":[]}""");
@@ -165,14 +181,21 @@ public sealed class PlanTests(RunningCluster cluster) : IClassFixture<RunningClu
     public async Task A_plan_beyond_one_transaction_needs_consent()
     {
         var owner = await cluster.RegisterAsync();
-        var networks = Enumerable.Range(0, 201).Select(i => $$"""
+        var networks = Enumerable.Range(0, 202).Select(i => $$"""
             {"name":"part-{{i}}","join_rule":"open","enterprise":true,"max_members":5,"allowed_ports":[22],"description":"d",
              "members":[{"node_id":{{owner.Id}},"role":"owner","tags":["a"]}]}
             """);
         var file = cluster.Write($$"""{"networks":[{{string.Join(',', networks)}}]}""");
 
-        Assert.Contains("1005 steps", (await cluster.RunAsync($"plan {file}")).Error, StringComparison.Ordinal);
+        Assert.Contains("1010 steps", (await cluster.RunAsync($"plan {file}")).Error, StringComparison.Ordinal);
         Assert.Equal(ExitCode.NotConfirmed, (await cluster.RunAsync($"apply {file} --yes")).ExitCode);
+
+        using var interrupter = new Interrupter();
+        string[] words = ["apply", file, "--yes", "--in-parts", "--endpoints", cluster.EndPoints, "--token-file", cluster.TokenFile, "--timeout", "1m"];
+        var exitCode = await Tool.CommandLine.RunAsync(words, new(TextWriter.Null, interrupter), new(_ => null, ""), TextWriter.Null, interrupter.Stop.Token);
+        Assert.Equal(ExitCode.Interrupted, exitCode);
+        Assert.Contains("at least 5 of 1010 steps were applied, run 'apply' again", $"{interrupter}", StringComparison.Ordinal);
+
         Assert.Equal(ExitCode.Ok, (await cluster.RunAsync($"apply {file} --yes --in-parts")).ExitCode);
         Assert.Equal("0", (await cluster.RunAsync($"plan {file}")).Value("steps"));
     }
@@ -230,4 +253,16 @@ public sealed class PlanTests(RunningCluster cluster) : IClassFixture<RunningClu
     }
 
     private static (int Gain, int Lose) CountsOf(ToolRun run) => (run.Document().GetProperty("gain").GetInt32(), run.Document().GetProperty("lose").GetInt32());
+
+    // Presses Ctrl-C at the first line of progress.
+    private sealed class Interrupter : StringWriter
+    {
+        public CancellationTokenSource Stop { get; } = new();
+
+        public override void WriteLine(string? value)
+        {
+            base.WriteLine(value);
+            Stop.Cancel();
+        }
+    }
 }

@@ -92,6 +92,33 @@ public sealed class PreviewTests(RunningCluster cluster) : IClassFixture<Running
         Assert.Equal(scriptNeedsYes ? ExitCode.NotConfirmed : ExitCode.Ok, (await cluster.RunAsync(words)).ExitCode);
     }
 
+    [Theory]
+    [InlineData("member kick NETWORK NODE")]
+    [InlineData("node suspend NODE")]
+    [InlineData("member transfer-ownership NETWORK NODE")]
+    [InlineData("value remove dns --network NETWORK --of NODE")]
+    [InlineData("apply \"role\":\"admin\"")]
+    public async Task A_confirmation_names_the_machine(string command)
+    {
+        var (network, _) = await cluster.CreateAsync();
+        var node = (await cluster.JoinAsync(network)).Id;
+        (await cluster.Client.SetExternalIdAsync(node, "[red]laptop")).Require();
+
+        var declined = await cluster.AnswerAsync(false, await FillAsync(command, network, node));
+
+        Assert.Contains($"node {node} ('[red]laptop') ", declined.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_preview_shows_a_new_owner_and_an_open_join_rule()
+    {
+        var (network, owner) = await cluster.CreateAsync();
+        var node = (await cluster.JoinAsync(network)).Id;
+
+        Assert.Matches($"node {node} becomes the owner", (await cluster.AnswerAsync(false, $"node deregister {owner.Id}")).Error);
+        Assert.Matches($"open, so node {node} can rejoin", (await cluster.AnswerAsync(false, $"member kick {network} {node}")).Error);
+    }
+
     [Fact]
     public async Task A_network_token_learns_the_admitting_key_from_the_removal_and_can_retry()
     {
