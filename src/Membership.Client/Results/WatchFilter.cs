@@ -7,8 +7,8 @@ public sealed record WatchFilter
 {
     /// <summary>Only events of this network; null for all networks.</summary>
     /// <remarks>
-    /// This also selects two events that change the network's members without naming the network: <c>node.suspension_set</c> for a node that was a member at
-    /// the time, and <c>cluster.time_corrected</c>.
+    /// This also selects <c>node.suspension_set</c> for a node that was a member at the time, and <c>cluster.time_corrected</c>. Both are delivered with this
+    /// network's id, like all other events.
     /// </remarks>
     public NetworkId? Network { get; init; }
 

@@ -109,7 +109,7 @@ internal sealed class WatchHandler(
             var shown = Show(await replica.ReadEventsAsync(from, watch.Max, filter, isPrompt, end, token).ConfigureAwait(false), requester, watch.Id);
             token.ThrowIfCancellationRequested();
             from = shown.Page.NextRevision;
-            if (shown.Page is { OldestRevision: not null } or { Events.IsEmpty: false } || from > confirmed) return shown;
+            if (shown.Page is { OldestRevision: not null } or { Events.IsEmpty: false } || from > confirmed) return shown.For(watch.Id);
             if (end.IsCancellationRequested) confirmed ??= await ConfirmAsync(watch, token).ConfigureAwait(false);
         }
     }

@@ -72,7 +72,7 @@ internal sealed class Subscription(
 
             var id = string.Create(CultureInfo.InvariantCulture, $"{prefix}:{revision}:{place++}");
             if (!filter.Selects(applied)) continue;
-            var delivery = new Delivery(id, applied) { History = History, Term = leadership.Term };
+            var delivery = new Delivery(id, AffectedNetworks.Name(applied, filter.Network)) { History = History, Term = leadership.Term };
             if (!await TryCallAsync(revision, subscriber => subscriber.HandleAsync(delivery, _ended)).ConfigureAwait(false)) return null;
             replica.Meter.SubscriptionEvents.Add(1, retries.Tag);
         }

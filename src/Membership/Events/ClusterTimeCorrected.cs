@@ -8,7 +8,9 @@ public sealed record ClusterTimeCorrected(long OldTime, long NewTime) : Event
     /// <inheritdoc/>
     public override string Action => "cluster.time_corrected";
 
-    internal override EventSubjects Subjects => default;
+    internal WatchedNetwork Watched { get; init; }
+
+    internal override EventSubjects Subjects => new(Watched.Id, NodeId.Nobody);
 
     internal override VisibleTo VisibleTo => VisibleTo.Everyone;
 
@@ -18,8 +20,9 @@ public sealed record ClusterTimeCorrected(long OldTime, long NewTime) : Event
 
     internal override void Describe(ref AttributeWriter attributes)
     {
-        attributes.Begin(2);
+        attributes.Begin(2 + Watched.AttributeCount);
         attributes.Add("old_time"u8, OldTime);
         attributes.Add("new_time"u8, NewTime);
+        Watched.Describe(ref attributes);
     }
 }

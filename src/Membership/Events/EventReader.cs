@@ -22,7 +22,7 @@ internal sealed class EventReader(IReadOnlyDictionary<string, object> attributes
     {
         Event? read = action switch
         {
-            "cluster.time_corrected" => new ClusterTimeCorrected((long)Get<ulong>("old_time"), (long)Get<ulong>("new_time")),
+            "cluster.time_corrected" => new ClusterTimeCorrected((long)Get<ulong>("old_time"), (long)Get<ulong>("new_time")) { Watched = new(Scope.Network) },
             "identity.external_id_set" => new ExternalIdSet(Node(), Text("external_id")),
             "invite.created" => new InviteCreated(Network, Node("inviter_id"), Target),
             "invite.expired" => new InviteExpired(Network, Target),
@@ -62,7 +62,7 @@ internal sealed class EventReader(IReadOnlyDictionary<string, object> attributes
             "node.expiry_set" => new NodeExpirySet(Node(), Number("expires_at")),
             "node.key_rotated" => new NodeKeyRotated(Node(), Number("key_version")),
             "node.registered" => new NodeRegistered(Node()),
-            "node.suspension_set" => new NodeSuspensionSet(Node(), Flag("suspended")),
+            "node.suspension_set" => new NodeSuspensionSet(Node(), Flag("suspended")) { Watched = new(Scope.Network) },
             "rbac.preassignments_set" => new PreAssignmentsSet(Network, (int)Number("count")),
             "removal.lifted" => new RemovalLifted(Network, Known(PublicKey.TryParse(Text("public_key"), out var pair), pair)),
             "request.recorded" => new RequestRecorded(Text("command"), Scope) { Name = attributes.GetValueOrDefault("name") as string },

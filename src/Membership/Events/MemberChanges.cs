@@ -7,7 +7,7 @@ public static class MemberChanges
     /// <returns>
     /// A scope for each of these members, and an empty list for most events. The scope of a deleted network stands for all its members, and that of a
     /// suspended or resumed node for all its memberships. A correction of cluster time can bring expired members back, so it returns
-    /// <see cref="Scope.Cluster"/>, which stands for the members of all networks.
+    /// <see cref="Scope.Cluster"/>, which stands for the members of all networks. In a watch of one network, a node's suspension returns its membership there.
     /// </returns>
     /// <remarks>
     /// The backbone does not count as a network. Queries hide an expired member before the event of its removal. Before state version 9, an outage also moves

@@ -72,18 +72,21 @@ public sealed record NodeSuspensionSet(NodeId Node, bool Suspended) : Event
     /// <inheritdoc/>
     public override string Action => "node.suspension_set";
 
-    internal override EventSubjects Subjects => new(null, Node);
+    internal WatchedNetwork Watched { get; init; }
+
+    internal override EventSubjects Subjects => new(Watched.Id, Node);
 
     internal override VisibleTo VisibleTo => VisibleTo.Everyone;
 
     internal override PeerEffect PeerEffect => PeerEffect.AnyPeer;
 
-    internal override IReadOnlyList<Scope> AffectedMembers => [Scope.Of(Node)];
+    internal override IReadOnlyList<Scope> AffectedMembers => [new(Watched.Id, Node)];
 
     internal override void Describe(ref AttributeWriter attributes)
     {
-        attributes.Begin(2);
+        attributes.Begin(2 + Watched.AttributeCount);
         attributes.Add("node_id"u8, Node);
         attributes.Add("suspended"u8, Suspended);
+        Watched.Describe(ref attributes);
     }
 }

@@ -60,6 +60,20 @@ public sealed class EventDeliveryTests : IDisposable
     }
 
     [Fact]
+    public void A_correction_of_cluster_time_has_the_id_of_each_watched_network()
+    {
+        var corrected = Happen(new ClusterTimeCorrected(2_000, 1_000));
+        var shared = new SharedPage(new([corrected], 2));
+        foreach (var network in new NetworkId?[] { new(7), new(8), null })
+        {
+            var delivered = Assert.Single(shared.For(network).Page.Events);
+            Assert.Equal(corrected, delivered);
+            Assert.Equal(new Scope(network, null), new Delivery("", delivered).Scope);
+            Assert.Equal((ulong?)network?.Value, delivered.Event.ReadAttributes().GetValueOrDefault("network_id"));
+        }
+    }
+
+    [Fact]
     public async Task Consumers_with_the_same_filter_get_the_same_page()
     {
         var readings = Enumerable.Range(0, 100).Select(_ => ReadAsync(1, new() { Network = new(7) })).ToArray();

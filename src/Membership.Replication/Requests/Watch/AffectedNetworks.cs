@@ -24,6 +24,15 @@ internal static class AffectedNetworks
     /// <summary>Returns true when the event affects this network without naming it.</summary>
     public static bool Include(Event? happened, NetworkId network) => AreAll(happened) || Of(happened).BinarySearch(network) >= 0;
 
+    /// <summary>Returns the event as a watcher of this network receives it: with the network's id. Null stands for a watcher of all networks.</summary>
+    public static AppliedEvent Name(AppliedEvent applied, NetworkId? watched) => applied.Event switch
+    {
+        _ when watched is null => applied,
+        NodeSuspensionSet set => applied with { Event = set with { Watched = new(watched) } },
+        ClusterTimeCorrected corrected => applied with { Event = corrected with { Watched = new(watched) } },
+        _ => applied,
+    };
+
     /// <summary>Attaches the networks to the events of the entry that the store has just applied.</summary>
     public static void Attach(ImmutableArray<AppliedEvent> events, MembershipStore store)
     {

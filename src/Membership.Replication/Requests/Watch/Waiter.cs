@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Membership.Events;
 
 namespace Membership.Replication.Watch;
@@ -78,6 +79,8 @@ internal sealed class PeerWaiter(EventDelivery delivery, ulong from, Topic[] top
 /// <summary>A page of events that many watchers may receive. It stores the responses that are made from it, so each response is made only once.</summary>
 internal sealed class SharedPage(EventPage page)
 {
+    private readonly bool _lacksNetwork = page.Events.Any(static applied => applied.Event.Subjects.Network is null);
+
     /// <summary>True when the page has events that an empty filter does not select.</summary>
     public bool HasRecordsOfRequests { get; } = page.Events.Any(static applied => applied.Event is RequestRecorded);
 
@@ -91,4 +94,8 @@ internal sealed class SharedPage(EventPage page)
 
     /// <summary>The whole response for a watcher that receives further pages without a request.</summary>
     public byte[]? FollowedAnswer { get; set; }
+
+    /// <summary>Returns the page with the watched network's id on every event; usually this page.</summary>
+    public SharedPage For(NetworkId? watched) =>
+        watched is not null && _lacksNetwork ? new(Page with { Events = ImmutableArray.CreateRange(Page.Events, AffectedNetworks.Name, watched) }) : this;
 }

@@ -10,8 +10,8 @@ public sealed record WatchFilter
 {
     /// <summary>The network of the events; null for all.</summary>
     /// <remarks>
-    /// This also selects two events that change the network's members without naming the network: <c>node.suspension_set</c> for a node that was a member at
-    /// the time, and <c>cluster.time_corrected</c>.
+    /// This also selects <c>node.suspension_set</c> for a node that was a member at the time, and <c>cluster.time_corrected</c>. Both are delivered with this
+    /// network's id, like all other events.
     /// </remarks>
     public NetworkId? Network { get; init; }
 
@@ -123,9 +123,9 @@ internal sealed class Watcher(EventRing ring, MembershipStore store, WatchFilter
         yield return new PresentComplete(state.Revision) { NextRevision = state.Revision + 1 };
     }
 
-    private static EventItem ItemOf(EventPage page, int index)
+    private EventItem ItemOf(EventPage page, int index)
     {
-        var applied = page.Events[index];
+        var applied = AffectedNetworks.Name(page.Events[index], filter.Network);
         var isLast = index + 1 == page.Events.Length || page.Events[index + 1].Revision != applied.Revision;
         return new(applied) { NextRevision = applied.Revision + (isLast ? 1UL : 0) };
     }
