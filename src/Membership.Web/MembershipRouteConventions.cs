@@ -37,22 +37,51 @@ public static class MembershipRouteConventions
     /// The details have the status of the code, the member <c>code</c>, and <c>field</c>, <c>step</c>, <c>condition</c> and <c>expires_at</c> where they apply.
     /// A <see cref="ReplicaUnavailableException"/> gets the code <c>unavailable</c>.
     /// </summary>
+    /// <remarks>This includes the exceptions of a returned <see cref="IAsyncEnumerable{T}"/>, until its first item has been written.</remarks>
     /// <param name="routes">The routes.</param>
     /// <returns>The routes.</returns>
     public static TBuilder WithMembershipProblems<TBuilder>(this TBuilder routes)
-        where TBuilder : IEndpointConventionBuilder => routes.AddEndpointFilter(async (context, next) =>
+        where TBuilder : IEndpointConventionBuilder
+    {
+        // A returned sequence is enumerated after all filters have ended.
+        routes.Add(route =>
+        {
+            if (route.RequestDelegate is { } serve) route.RequestDelegate = context => ServeAsync(context, serve);
+        });
+
+        // The handler's own exceptions become results here, before they reach the host's outer filters or MVC's exception filters.
+        return routes.AddEndpointFilter(async (context, next) =>
+        {
+            try
+            {
+                return await next(context);
+            }
+            catch (Exception e) when (ProblemOf(e, context.HttpContext.Response) is { } problem)
+            {
+                return problem;
+            }
+        });
+    }
+
+    private static async Task ServeAsync(HttpContext context, RequestDelegate serve)
     {
         try
         {
-            return await next(context);
+            await serve(context);
         }
-        catch (MembershipRequestException e) when (!context.HttpContext.Response.HasStarted)
+        catch (Exception e) when (ProblemOf(e, context.Response) is { } problem)
         {
-            return Problem.Of(e);
+            // The problem would be appended to the part of the result that is already buffered.
+            if (context.Response.BodyWriter is { CanGetUnflushedBytes: true, UnflushedBytes: > 0 }) throw;
+            await problem.ExecuteAsync(context);
         }
-        catch (ReplicaUnavailableException) when (!context.HttpContext.Response.HasStarted)
-        {
-            return new Problem(Code.Unavailable.ToName(), Code.Unavailable.ToHttpStatus(), Code.Unavailable.ToText());
-        }
-    });
+    }
+
+    private static Problem? ProblemOf(Exception exception, HttpResponse response) => exception switch
+    {
+        _ when response.HasStarted => null,
+        MembershipRequestException rejected => Problem.Of(rejected),
+        ReplicaUnavailableException => new(Code.Unavailable.ToName(), Code.Unavailable.ToHttpStatus(), Code.Unavailable.ToText()),
+        _ => null,
+    };
 }
