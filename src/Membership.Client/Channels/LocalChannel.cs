@@ -144,7 +144,7 @@ internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, Me
         if (outage?.Invoke() is { } cause) return cause;
         if (attempts.MayHaveHappened) return null;
         if (options.TimeProvider.GetElapsedTime(firstFailure) < FailedReplicas.VoteWait) return null;
-        return answer.LacksVote?.Invoke() is true ? "the replica has no vote yet" : null;
+        return answer.LacksVote?.Invoke() is true ? "the replica has no vote yet, or is a reader that has not copied the state: see its log" : null;
     }
 
     private sealed record BegunAttempt(Task Task, AnswerWriter Answer);

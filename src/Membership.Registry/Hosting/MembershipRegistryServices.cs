@@ -111,6 +111,7 @@ public static class MembershipRegistryServices
                 var secret = provider.GetRequiredService<ClusterSecret>();
                 options.SecretId ??= secret.Id;
                 options.AcceptOtherOf(secret);
+                options.OptionalPeerKeys = (secret.MakePeerKey(), secret.Other?.MakePeerKey());
             }
             catch (OptionsValidationException e)
             {

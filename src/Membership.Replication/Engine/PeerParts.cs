@@ -19,7 +19,7 @@ internal sealed class PeerParts
         var (options, time, store) = (context.Options, context.Time, files.Store);
         Self = new(options.ClusterId, options.ReplicaId, files.Folder.Meta?.Incarnation ?? FolderMeta.NewIncarnation())
         {
-            Proof = options.PeerKey.IsEmpty ? null : new(options.PeerKey, () => store.Summary.Version >= PeerProof.SinceStateVersion, options.OtherPeerKey),
+            Proof = CreateProof(store),
             Founding = new(() => store.Summary.FoundingId),
         };
         Directory = new(options.Self, options.Replicas, files.Folder.ReplicasFile, context.Logger, time) { WriteFailed = files.FailedWrites.Report };
@@ -87,6 +87,21 @@ internal sealed class PeerParts
         var listener = RaftListener = new(Server.Acceptor, own, Handshake, serve, _context.Time, _context.Loggers.CreateLogger<RaftListener>());
         Server.Raft = listener.ServeAsync;
         return listener;
+    }
+
+    private PeerProof? CreateProof(MembershipStore store)
+    {
+        var options = _context.Options;
+        var isOptional = options.PeerKey.IsEmpty;
+        var (key, other) = isOptional ? options.OptionalPeerKeys : (options.PeerKey, options.OtherPeerKey);
+        if (key.IsEmpty) return null;
+        var lines = new LogThrottle(LogThrottle.ConnectionPause, _context.Time);
+        return new(key, () => store.Summary.Version >= PeerProof.SinceStateVersion, other) { IsOptional = isOptional, Mismatched = Log };
+
+        void Log(string replicaId)
+        {
+            if (lines.IsDue(replicaId)) _context.Logger.KeysDiffer(replicaId);
+        }
     }
 
     private void WatchNames(ReplicaLifetime lifetime)

@@ -61,8 +61,8 @@ public sealed class MembershipReplicaOptions
 
     /// <summary>
     /// A shared key of at least 32 bytes that replicas use to authenticate each other, or empty for none. <c>UseSecret</c> and <c>membership-server</c> derive
-    /// it from the cluster secret. A host must set it or call <c>UseSecret</c>, because adding a registry does not set it. From state version 3, a replica with
-    /// a key rejects replicas that cannot prove they have it, so stop all replicas before adding a key to an existing cluster.
+    /// it from the cluster secret. From state version 3, a replica with a key rejects replicas that cannot prove they have it. If this is empty, a host with a
+    /// registry proves the derived key to its peers, but does not require it of them. Stop all replicas before adding any other key to an existing cluster.
     /// </summary>
     public ReadOnlyMemory<byte> PeerKey { get; set; }
 
@@ -241,6 +241,9 @@ public sealed class MembershipReplicaOptions
 
     /// <summary>The peer key of the second secret while the secret is replaced; otherwise empty.</summary>
     internal ReadOnlyMemory<byte> OtherPeerKey { get; set; }
+
+    /// <summary>The keys of the registry's secrets. Without a <see cref="PeerKey"/>, the replica proves and accepts them, but does not require them.</summary>
+    internal (ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Other) OptionalPeerKeys { get; set; }
 
     /// <summary>The address to listen at for the peer channel.</summary>
     internal IPEndPoint PeerListen => HasOneAddress ? RaftListen : PeerListenEndPoint ?? ListenAt(Self.PeerEndPoint)!;

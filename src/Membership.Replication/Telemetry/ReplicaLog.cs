@@ -175,7 +175,7 @@ internal static partial class ReplicaLog
     // Faults and the disk.
 
     /// <summary>The replica serves nothing until the process starts again.</summary>
-    [OperatorAction("Follow the advice for that code in the `not_stopped` health check.")]
+    [OperatorAction("Follow the message, and look up the code under [exit codes](exit-codes.md#replica).")]
     [LoggerMessage(150, LogLevel.Critical, "The replica stops ({Code}): {Message}")]
     public static partial void Stops(this ILogger logger, Exception? problem, string code, string message);
 
@@ -254,7 +254,7 @@ internal static partial class ReplicaLog
     public static partial void TooManyPeers(this ILogger logger, EndPoint? remote, int max);
 
     /// <summary>The caller broke the protocol, or stopped.</summary>
-    [OperatorAction("Nothing, if that replica was stopped. Otherwise find out which program connects from there.")]
+    [OperatorAction("Nothing, if that replica was stopped. Otherwise follow the message, or find out which program connects from there.")]
     [LoggerMessage(166, LogLevel.Warning, "The connection from {Remote} ended: {Problem}")]
     public static partial void PeerConnectionEnded(this ILogger logger, EndPoint? remote, string problem);
 
@@ -323,6 +323,11 @@ internal static partial class ReplicaLog
     /// <summary>The cluster exists, and this replica has a vote in it.</summary>
     [LoggerMessage(191, LogLevel.Information, "Created the cluster with {Replicas}.")]
     public static partial void Founded(this ILogger logger, string replicas);
+
+    /// <summary>A replica that this one has called proves another peer key.</summary>
+    [OperatorAction("Give all replicas the same secret file, and the same `PeerKey` if you set one. Then restart them.")]
+    [LoggerMessage(196, LogLevel.Warning, "{Replica} and this replica have different keys: give all replicas the same cluster secret or PeerKey.")]
+    public static partial void KeysDiffer(this ILogger logger, string replica);
 
     /// <summary>The replica's own address in `Replicas` changed, and the cluster does not know the new one.</summary>
     [OperatorAction("Follow the message.")]

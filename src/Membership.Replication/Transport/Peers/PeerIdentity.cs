@@ -60,8 +60,14 @@ internal sealed class PeerProof(ReadOnlyMemory<byte> key, Func<bool> isRequired,
     /// <summary>Identifies the key without revealing it.</summary>
     public string KeyId { get; } = Convert.ToHexStringLower(HMACSHA256.HashData(key.Span, "membership peer key"u8).AsSpan(0, 4));
 
+    /// <summary>True when the proof is never required, because the host has configured no key and its peers may have none.</summary>
+    public bool IsOptional { get; init; }
+
+    /// <summary>Receives the id of a called replica that has another key. No exception reports this if the attempt without a proof then succeeds.</summary>
+    public Action<string>? Mismatched { get; init; }
+
     /// <summary>True when a peer without a proof must be refused.</summary>
-    public bool IsRequired => isRequired();
+    public bool IsRequired => !IsOptional && isRequired();
 
     /// <summary>Returns true when the next connection to this peer should use the proof.</summary>
     public bool IsFor(string replicaId) => IsRequired || !_refused.GetValueOrDefault(replicaId);
@@ -78,9 +84,14 @@ internal sealed class PeerProof(ReadOnlyMemory<byte> key, Func<bool> isRequired,
         var answer = new byte[NonceBytes + SHA256.HashSizeInBytes];
         await stream.ReadExactlyAsync(answer, token).ConfigureAwait(false);
         var theirs = answer.AsMemory(0, NonceBytes);
-        Check(answer.AsSpan(NonceBytes), Message('a', nonce, theirs, self, peer), peer);
-        await stream.WriteAsync(Hash(key, Message('c', nonce, theirs, self, peer)), token).ConfigureAwait(false);
+        var isValid = IsValid(answer.AsSpan(NonceBytes), Message('a', nonce, theirs, self, peer));
+        if (!isValid) Mismatched?.Invoke(peer.ReplicaId);
+
+        // A peer with another key gets zeros instead of a proof, so that it logs the mismatch and not just a closed connection.
+        var hash = isValid ? Hash(key, Message('c', nonce, theirs, self, peer)) : new byte[SHA256.HashSizeInBytes];
+        await stream.WriteAsync(hash, token).ConfigureAwait(false);
         await stream.FlushAsync(token).ConfigureAwait(false);
+        if (!isValid) throw Mismatch(peer);
     }
 
     /// <summary>Sends the hash of this end after the preamble, then checks the hash of the connecting end.</summary>
@@ -92,15 +103,17 @@ internal sealed class PeerProof(ReadOnlyMemory<byte> key, Func<bool> isRequired,
         await stream.FlushAsync(token).ConfigureAwait(false);
         var hash = new byte[SHA256.HashSizeInBytes];
         await stream.ReadExactlyAsync(hash, token).ConfigureAwait(false);
-        Check(hash, Message('c', nonce, own, peer, self), peer);
+        if (!IsValid(hash, Message('c', nonce, own, peer, self))) throw Mismatch(peer);
     }
 
-    private void Check(ReadOnlySpan<byte> given, byte[] message, PeerIdentity peer)
+    private bool IsValid(ReadOnlySpan<byte> given, byte[] message)
     {
-        if (CryptographicOperations.FixedTimeEquals(given, Hash(key, message))) return;
-        if (otherKey.IsEmpty || !CryptographicOperations.FixedTimeEquals(given, Hash(otherKey, message)))
-            throw new PreambleException($"{peer} and this replica have different keys: give all replicas the same cluster secret");
+        if (CryptographicOperations.FixedTimeEquals(given, Hash(key, message))) return true;
+        return !otherKey.IsEmpty && CryptographicOperations.FixedTimeEquals(given, Hash(otherKey, message));
     }
+
+    private static PreambleException Mismatch(PeerIdentity peer) =>
+        new($"{peer} and this replica have different keys: give all replicas the same cluster secret");
 
     private static byte[] Hash(ReadOnlyMemory<byte> key, byte[] message) => HMACSHA256.HashData(key.Span, message);
 

@@ -99,6 +99,9 @@ internal sealed record PeerStatus
     /// <summary>The value of <see cref="PeerProof.KeyId"/>; null when there is none, or when not reported.</summary>
     public string? PeerKeyId { get; init; }
 
+    /// <summary>Replaces <see cref="PeerKeyId"/> for an optional key, which must not make a leader of an older release hold the state version.</summary>
+    public string? OptionalKeyId { get; init; }
+
     /// <summary>A text that is equal for replicas with the same admin tokens; null when the replica serves no clients, or when not reported.</summary>
     public string? AdminTokens { get; init; }
 
@@ -207,7 +210,8 @@ internal sealed record PeerStatus
         .With("OtherSecretId", OptionalText, s => s.OtherSecretId, (s, value) => s with { OtherSecretId = value })
         .With("FullestRoom", OptionalText, s => s.FullestRoom, (s, value) => s with { FullestRoom = value })
         .With("FullestRoomPercent", I32, s => s.FullestRoomPercent, (s, value) => s with { FullestRoomPercent = value })
-        .With("ConnectionsPercent", OptionalNumber(I32), s => s.ConnectionsPercent, (s, value) => s with { ConnectionsPercent = value });
+        .With("ConnectionsPercent", OptionalNumber(I32), s => s.ConnectionsPercent, (s, value) => s with { ConnectionsPercent = value })
+        .With("OptionalKeyId", OptionalText, s => s.OptionalKeyId, (s, value) => s with { OptionalKeyId = value });
 
     /// <summary>The wire format.</summary>
     public static readonly PeerValue<PeerStatus> Format = Members.Build(FindProblem);

@@ -109,7 +109,8 @@ internal static class Preamble
             var (peer, protocol, isProven, founding) = await ReadAsync(stream, protocols, token).ConfigureAwait(false);
             admit(peer);
             if (isProven && self.Proof is null) throw new PreambleException($"{peer} proves that it has a key, but this replica has none");
-            if (!isProven && self.Proof is { IsRequired: true }) throw new PreambleException($"{peer} does not prove that it has the cluster's key");
+            if (!isProven && self.Proof is { IsRequired: true })
+                throw new PreambleException($"{peer} does not prove that it has the cluster's key: it needs the same cluster secret or PeerKey");
             var nonce = new byte[isProven ? PeerProof.NonceBytes : 0];
             await stream.ReadExactlyAsync(nonce, token).ConfigureAwait(false);
             await WriteAsync(stream, protocol, self, founding == 0 ? 0 : self.Founding?.Id ?? 0, [], token).ConfigureAwait(false);
