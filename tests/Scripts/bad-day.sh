@@ -17,6 +17,9 @@ page=$(realpath "$(dirname "$0")/../../src/docs/embed/proxies.md")
 # Five new processes share the processors, and profile-guided compilation would take a third of them in the first minutes.
 export DOTNET_TieredPGO=0
 
+# The hosts inherit this, because the sample's settings do not create a cluster.
+export Membership__Bootstrap=true
+
 # The network of the manual's page. The proxy and the fleet are at 10.0.0.9, and each host is a machine with its own firewall.
 mount -t tmpfs none /run
 ip link set lo up

@@ -30,8 +30,11 @@ public static class MembershipReplicaServices
             provider.GetService<ILoggerFactory>(),
             provider.GetService<TimeProvider>()));
         if (services.Any(service => service.ImplementationType == typeof(MembershipReplicaService))) return services;
-        services.AddOptions<MembershipReplicaOptions>()
-            .PostConfigure<IServiceProvider>((options, provider) => options.DataFolder = ContentRoot.Resolve(options.DataFolder, provider));
+        services.AddOptions<MembershipReplicaOptions>().PostConfigure<IServiceProvider>((options, provider) =>
+        {
+            options.DataFolder = ContentRoot.Resolve(options.DataFolder, provider);
+            options.IsForDevelopment |= provider.GetService<IHostEnvironment>()?.IsDevelopment() is true;
+        });
         services.AddSingleton<IHostedService, MembershipReplicaService>();
         services.AddHealthChecks().AddMembershipReplica();
         return services;

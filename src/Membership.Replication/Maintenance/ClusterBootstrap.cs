@@ -21,6 +21,7 @@ internal sealed class ClusterBootstrap(
     public async Task CompleteAsync(ulong incarnation, CancellationToken token)
     {
         if (folder.Meta is null) folder.WriteMeta(await DecideAsync(incarnation, token).ConfigureAwait(false));
+        else if (File.Exists(folder.ConfigurationFile)) BootstrapWarnings.OnExistingCluster(options, logger);
 
         // The configuration is written after the meta file and before the log. After a crash between these writes, the next start writes the configuration.
         if (folder.Meta!.Founders is { } founders && !folder.HasLog)
@@ -35,13 +36,16 @@ internal sealed class ClusterBootstrap(
             throw new DataFolderException(
                 DataFolderProblem.Empty,
                 folder.Path,
-                $"it is empty, and there is no other replica to fetch the state from. Set {nameof(options.Bootstrap)} to create a new cluster.");
+                "it is empty, and there is no other replica to fetch the state from. If the cluster has run before, mount its volume or restore a backup. "
+                + $"Set {nameof(options.Bootstrap)} to create a new cluster, on the first start only.");
         }
 
         var founds = isAlone && !await IsCalledAsync(token).ConfigureAwait(false);
         if (founds && options.FoundingObstacle is { } obstacle) throw new DataFolderException(DataFolderProblem.Empty, folder.Path, $"it is empty. {obstacle}");
         if (options is { Bootstrap: false, Reader: false } || (isAlone && !founds)) logger.FolderEmpty();
         if (founds) logger.FoundsAlone(options.ClusterId, folder.Path);
+        if (founds) BootstrapWarnings.OnCreatedCluster(options, folder, logger);
+        else if (isAlone) BootstrapWarnings.OnExistingCluster(options, logger);
         string[]? founders = founds ? [options.Self.RaftAddress] : null;
         return new(FolderMeta.Newest, options.ClusterId, options.ReplicaId, incarnation, options.SecretId, founders) { IsReader = options.Reader };
     }

@@ -221,6 +221,9 @@ public sealed class MembershipReplicaOptions
     /// <summary>The reason why the replica must not found a cluster despite <see cref="Bootstrap"/>, with the remedy; null when it may.</summary>
     internal string? FoundingObstacle { get; set; }
 
+    /// <summary>True in development and in test clusters, where <see cref="Bootstrap"/> causes no warnings.</summary>
+    internal bool IsForDevelopment { get; set; }
+
     /// <summary><see cref="FoundingPauseMs"/> as a time span.</summary>
     internal TimeSpan FoundingPause => TimeSpan.FromMilliseconds(FoundingPauseMs ?? ElectionTimeoutMaxMs);
 

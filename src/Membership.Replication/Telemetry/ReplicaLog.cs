@@ -329,6 +329,18 @@ internal static partial class ReplicaLog
     [LoggerMessage(196, LogLevel.Warning, "{Replica} and this replica have different keys: give all replicas the same cluster secret or PeerKey.")]
     public static partial void KeysDiffer(this ILogger logger, string replica);
 
+    /// <summary>A replica outside development has bootstrapped a cluster.</summary>
+    [OperatorAction("Nothing on the first start. Otherwise stop the replicas before they reissue ids, and mount the original volumes or restore a backup.")]
+    [LoggerMessage(
+        197, LogLevel.Warning, "Bootstrap created the new, empty cluster {Cluster} in {Folder}. If you expected existing data, stop now and check the volume.")]
+    public static partial void CreatedEmptyCluster(this ILogger logger, string cluster, string folder);
+
+    /// <summary>A replica outside development has <c>Bootstrap</c> set although its cluster exists.</summary>
+    [OperatorAction("Remove `Bootstrap` or `--bootstrap` from the settings. No restart is needed.")]
+    [LoggerMessage(
+        198, LogLevel.Warning, "Bootstrap is still set, but cluster {Cluster} exists. Remove it, or a start without the data could create an empty cluster.")]
+    public static partial void BootstrapIsStillSet(this ILogger logger, string cluster);
+
     /// <summary>The replica's own address in `Replicas` changed, and the cluster does not know the new one.</summary>
     [OperatorAction("Follow the message.")]
     [LoggerMessage(192, LogLevel.Error, "{Problem}")]

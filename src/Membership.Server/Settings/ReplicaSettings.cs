@@ -41,6 +41,7 @@ internal static class ReplicaSettings
         options.ClusterId = Require(settings, "cluster");
         options.DataFolder = Require(settings, "data");
         options.Bootstrap = IsOn(settings, "bootstrap");
+        options.IsForDevelopment = IsOn(settings, "dev");
         options.Reader = IsOn(settings, "reader");
         foreach (var source in settings["reader-sources"]?.Split(',', StringSplitOptions.TrimEntries) ?? []) options.ReaderSources.Add(source);
         (options.SecretId, options.PeerKey) = (null, default);

@@ -76,6 +76,10 @@ spec:
             - name: POD
               valueFrom:
                 fieldRef: { fieldPath: metadata.name }
+            # This ConfigMap exists only for the first start, so pods that lose their volumes cannot create an empty cluster.
+            - name: MEMBERSHIP_BOOTSTRAP
+              valueFrom:
+                configMapKeyRef: { name: first-start, key: bootstrap, optional: true }
           args:
             - --id=$(POD)
             - --cluster=ops
@@ -83,8 +87,6 @@ spec:
               membership-0=membership-0.replicas.membership.svc:7002,\
               membership-1=membership-1.replicas.membership.svc:7002,\
               membership-2=membership-2.replicas.membership.svc:7002"
-            # The replicas found a cluster only when all their volumes are empty.
-            - --bootstrap
             - --data=/var/lib/membership/data
             # Network disks can stall for longer than the default election timeout.
             - --election-ms=1000-2000

@@ -88,6 +88,7 @@ internal class ReplicaSet : IAsyncDisposable
             ElectionTimeoutMinMs = 500,
             ElectionTimeoutMaxMs = 1000,
             FoundingPauseMs = 0,
+            IsForDevelopment = true,
             PeerKey = PeerKey,
             DiskFaults = Disks.GetOrAdd(id, _ => new()),
             SegmentBytes = SegmentBytes,

@@ -10,6 +10,9 @@ internal sealed class Manifest(string text)
 
     public IReadOnlyList<object> Objects { get; } = KubernetesYaml.LoadAllFromString(text, strict: true);
 
+    /// <summary>True while the ConfigMap for the first start exists.</summary>
+    public bool IsFirstStart { get; set; } = true;
+
     public V1StatefulSet Set => Objects.OfType<V1StatefulSet>().Single();
 
     public V1PodSpec Pod => Set.Spec.Template.Spec;
@@ -28,12 +31,20 @@ internal sealed class Manifest(string text)
 
     public int PortOf(string name) => Container.Ports.Single(port => port.Name == name).ContainerPort;
 
-    public Dictionary<string, string> VariablesOf(string pod) => Container.Env.ToDictionary(
-        variable => variable.Name, variable => variable.Value ?? (variable.ValueFrom.FieldRef.FieldPath == "metadata.name" ? pod : throw new NotSupportedException()));
+    public Dictionary<string, string> VariablesOf(string pod) =>
+        Container.Env.Where(variable => ValueOf(variable, pod) is not null).ToDictionary(variable => variable.Name, variable => ValueOf(variable, pod)!);
 
     public string[] ArgumentsOf(string pod) =>
     [
         .. Container.Args.Select(argument => VariablesOf(pod).Aggregate(
             argument, (expanded, variable) => expanded.Replace($"$({variable.Key})", variable.Value, StringComparison.Ordinal))),
     ];
+
+    private string? ValueOf(V1EnvVar variable, string pod) => variable.ValueFrom switch
+    {
+        null => variable.Value,
+        { FieldRef.FieldPath: "metadata.name" } => pod,
+        { ConfigMapKeyRef: { Name: "first-start", Key: "bootstrap", Optional: true } } => IsFirstStart ? "true" : null,
+        _ => throw new NotSupportedException(),
+    };
 }

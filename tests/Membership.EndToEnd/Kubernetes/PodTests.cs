@@ -40,6 +40,7 @@ public sealed class PodTests(ITestOutputHelper output) : IAsyncLifetime
     public async Task Pods_found_a_cluster_and_survive_restarts_new_addresses_and_a_lost_volume()
     {
         await StartInAnyOrderAsync();
+        _manifest.IsFirstStart = false;
         var created = await RestartUnderLoadAsync();
 
         // All machines fail, and all pods return with IPv4 instead of IPv6.

@@ -104,6 +104,8 @@ public sealed partial class DeployTests
         var variables = lines.Where(pair => pair[0].StartsWith("MEMBERSHIP_", StringComparison.Ordinal))
             .ToDictionary(pair => pair[0], pair => pair[1].Trim('"'));
         Assert.True(variables.Count > 14, $"{variables.Count} variables");
+        Assert.Equal("${BOOTSTRAP:-false}", variables["MEMBERSHIP_BOOTSTRAP"]);
+        variables["MEMBERSHIP_BOOTSTRAP"] = "true";
         var folder = Directory.CreateTempSubdirectory("membership-compose-");
         var ports = ReplicaPorts.Take();
         try

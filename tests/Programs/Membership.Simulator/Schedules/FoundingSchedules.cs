@@ -10,6 +10,7 @@ internal static class FoundingSchedules
 {
     private const int FolderEmpty = 123;
     private const int WaitsToFound = 190;
+    private const int CreatedEmptyCluster = 197;
 
     public static IEnumerable<Schedule> All =>
     [
@@ -37,8 +38,9 @@ internal static class FoundingSchedules
         var waits = stage.Log.FindAll(line => line.Id == WaitsToFound);
         Require(founders[..2].All(machine => stage.HasLogged(machine, WaitsToFound)), "the first two say that they wait");
         Require(waits.Distinct().Count() == waits.Count, "no replica repeats a line");
-        var warning = stage.Log.Find(line => line.Level >= LogLevel.Warning || line.Exception is not null);
-        Require(warning is null, $"no warning, such as {warning}");
+        Require(founders.All(machine => stage.HasLogged(machine, CreatedEmptyCluster)), "all warn that the cluster is new");
+        var warning = stage.Log.Find(line => line is { Level: >= LogLevel.Warning, Id: not CreatedEmptyCluster } or { Exception: not null });
+        Require(warning is null, $"no other warning, such as {warning}");
     }
 
     // If silence counted as an empty answer, two of three empty answers would be enough for a new cluster.
