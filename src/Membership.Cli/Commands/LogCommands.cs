@@ -80,6 +80,7 @@ internal static class LogCommands
                 ExitCode.Corrupt, "state_diverged", $"the rebuilt state does not match the leader's digest in entry {index}, use another replica's folder");
         }
 
+        OfflineCommand.WarnOfInvariants(context, Invariants.Summarize(Invariants.CheckRecords(replay.State)));
         var file = context.Get(Out) is { } path ? await WriteAsync(context, replay.State, path) : null;
         context.Show(new Fields { { "folder", replica.Folder } }
             .With(StateFields.Of(replay.State))
@@ -99,7 +100,7 @@ internal static class LogCommands
     private static async Task<string> WriteAsync(CommandContext context, MembershipState state, string path)
     {
         await using var receiver = await OutputPath.TryOpenStreamAsync(context, path, isText: false);
-        if (receiver is null) return Backup.Write(state, path).Path;
+        if (receiver is null) return Backup.Write(state, path, isStrict: false).Path;
         SnapshotWriter.Write(state, receiver);
         return path;
     }

@@ -35,6 +35,7 @@ internal static class RecoverCommand
             var recovered = await context.Terminal.WithProgressAsync(
                 "recovering",
                 progress => Recovery.RunAsync(folder, cluster, context.Get(Replicas), NewClusterOptions.RestoreOptionsOf(context), progress, context.Cancel));
+            OfflineCommand.WarnOfInvariants(context, recovered.Founded.State.BrokenAtLoad);
             context.Show(FieldsOf(recovered.Survivor)
                 .With(NewClusterOptions.FieldsOf(recovered.Founded))
                 .With(RestoreAdvice.Of(recovered.Survivor?.Replay.State, recovered.Founded.Cluster))

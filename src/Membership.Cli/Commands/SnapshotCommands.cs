@@ -38,7 +38,7 @@ internal static class SnapshotCommands
             "snapshot verify", "Verifies a backup's checksums, digest and state invariants (offline).", [OfflineCommand.Backup],
             async context =>
             {
-                var backup = await ReadAsync(context);
+                var backup = await ReadAsync(context, isStrict: true);
                 context.Show(new Fields { { "file", backup.Path }, { "verdict", "whole" }, { "sha256", backup.Sha256 } }.With(StateFields.Of(backup.State)));
             }),
 
@@ -46,7 +46,7 @@ internal static class SnapshotCommands
             "snapshot inspect", "Verifies a backup and summarizes its contents (offline).", [OfflineCommand.Backup],
             async context =>
             {
-                var backup = await ReadAsync(context);
+                var backup = await ReadAsync(context, isStrict: false);
                 var needed = NeededSecret.Of(backup.State);
                 context.Show(new Fields { { "file", backup.Path }, { "size", backup.Bytes }, { "sha256", backup.Sha256 } }
                     .With(StateFields.Of(backup.State))
@@ -69,8 +69,12 @@ internal static class SnapshotCommands
         return (await context.Terminal.WithProgressAsync("reading", progress => SaveFromAnyAsync(registry, file, revision, progress, context.Cancel))).State;
     }
 
-    private static Task<Backup> ReadAsync(CommandContext context) =>
-        context.ReadAsync("reading", _ => OfflineCommand.ReadBackup(context.Get(OfflineCommand.Backup)));
+    private static async Task<Backup> ReadAsync(CommandContext context, bool isStrict)
+    {
+        var backup = await context.ReadAsync("reading", _ => OfflineCommand.ReadBackup(context.Get(OfflineCommand.Backup), isStrict));
+        OfflineCommand.WarnOfInvariants(context, backup.State.BrokenAtLoad);
+        return backup;
+    }
 
     private static async Task SaveAsync(CommandContext context, RegistryConnection registry)
     {
@@ -86,6 +90,7 @@ internal static class SnapshotCommands
         context.Show(new Fields { { "file", file.Path }, { "endpoint", saved.EndPoint } }
             .With(StateFields.Of(saved.State))
             .With(new() { { "size", size }, { "sha256", saved.Sha256 }, { "possibly_stale", isStale } }));
+        OfflineCommand.WarnOfInvariants(context, saved.State.BrokenAtLoad);
         if (isStale) context.Terminal.WriteError($"warning: the backup is the state of {saved.EndPoint} alone, and may lack acknowledged changes");
     }
 
@@ -116,7 +121,7 @@ internal static class SnapshotCommands
         file.Position = 0;
         try
         {
-            return new(endPoint, sum, SnapshotReader.Read(file));
+            return new(endPoint, sum, SnapshotReader.Read(file, limits: null, isStrict: false));
         }
         catch (SnapshotFormatException e)
         {
@@ -131,7 +136,7 @@ internal static class SnapshotCommands
         {
             OtherSecretId = secret?.Other?.Id,
         };
-        var backup = await ReadAsync(context);
+        var backup = await ReadAsync(context, isStrict: false);
         if (backup.Header.ClusterId == cluster.ClusterId)
         {
             context.Confirm(

@@ -18,10 +18,18 @@ internal sealed class OfflineCommand(string path, string description, IEnumerabl
 
     public static Argument<string> Backup { get; } = new("FILE") { Description = "the backup file; - for stdin" };
 
-    /// <summary>Reads and checks a backup.</summary>
+    /// <summary>Reads and checks a backup. Unless <paramref name="isStrict"/> is set, its state may break invariants.</summary>
     /// <exception cref="OfflineException">The backup is damaged or cannot be read.</exception>
-    public static Backup ReadBackup(string file) =>
-        file == OutputPath.Standard ? Replication.Offline.Backup.Read(Console.OpenStandardInput(), file) : Replication.Offline.Backup.Read(file);
+    public static Backup ReadBackup(string file, bool isStrict = true) => file == OutputPath.Standard
+        ? Replication.Offline.Backup.Read(Console.OpenStandardInput(), file, isStrict)
+        : Replication.Offline.Backup.Read(file, isStrict);
+
+    /// <summary>Warns about the invariants that a state breaks, unless there are none.</summary>
+    public static void WarnOfInvariants(CommandContext context, string? broken)
+    {
+        if (broken is null) return;
+        context.Terminal.WriteError($"warning: the state is intact but breaks an invariant ({broken}), correct these records and report the bug");
+    }
 
     private static async Task RunAsync(CommandContext context, Func<CommandContext, Task> runAsync)
     {
@@ -39,6 +47,7 @@ internal sealed class OfflineCommand(string path, string description, IEnumerabl
     {
         OfflineProblem.FolderDamaged or OfflineProblem.LogDamaged or OfflineProblem.SnapshotDamaged or OfflineProblem.NewerFormat => ExitCode.Corrupt,
         OfflineProblem.RevisionGone or OfflineProblem.RevisionAhead or OfflineProblem.OtherSecret => ExitCode.WrongArgument,
+        OfflineProblem.ApplyFailed => ExitCode.Internal,
         _ => ExitCode.FileFailed,
     };
 
@@ -58,6 +67,7 @@ internal sealed class OfflineCommand(string path, string description, IEnumerabl
         OfflineProblem.OtherSecret => "use the secret file of the old cluster, or set --new-secret to give up all tokens of networks",
         OfflineProblem.RevisionGone => "use a later revision",
         OfflineProblem.RevisionAhead => "use an earlier revision",
+        OfflineProblem.ApplyFailed => "then report this error",
         _ => "check that the file exists and that you have access to it",
     };
 }

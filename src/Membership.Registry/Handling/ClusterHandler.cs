@@ -114,6 +114,7 @@ internal sealed class ClusterHandler(MembershipReplica replica, TimeProvider tim
         ConnectionsPercent = report.ConnectionsPercent,
         LeaseGraceMs = (long?)report.LeaseGrace?.TotalMilliseconds,
         ExpiryHoldMs = (long?)report.ExpiryHold?.TotalMilliseconds,
+        BrokenInvariants = report.BrokenInvariants,
         CertificateUntil = report.CertificateUntil?.ToUnixTimeMilliseconds(),
         Renewal = report.Renewal,
         Health = report.Health,

@@ -98,6 +98,7 @@ internal sealed class OwnStatus(CommonParts common, IRoleParts role)
             ConnectionsPercent = context.ConnectionsPercent(),
             LeaseGraceMs = state.LeaseGraceMs,
             ExpiryHoldMs = state.ExpiryHoldMs,
+            BrokenInvariants = storage.Views.Invariants.Broken,
             SecretId = context.Options.SecretId,
             OtherSecretId = context.Options.OtherSecretId,
             PeerKeyId = peers.Self.Proof is { IsOptional: false } required ? required.KeyId : null,

@@ -45,6 +45,7 @@ internal sealed class ReplicaEngine : IAsyncDisposable
     public SnapshotScheduler Scheduler => _common.Storage.Scheduler;
     public Checkpoints Checkpoints => _common.Storage.Views.Checkpoints;
     public NetworkHistory Networks => _common.Storage.Views.Networks;
+    public InvariantWatch Invariants => _common.Storage.Views.Invariants;
     public EventRing Events => _common.Storage.Views.Events;
     public EventDelivery Delivery => _common.Storage.Views.Delivery;
     public ReplicaCluster Cluster => _common.Raft.Cluster;

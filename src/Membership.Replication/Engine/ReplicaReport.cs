@@ -105,6 +105,9 @@ public sealed record ReplicaReport
     /// <summary>The remaining time for which expired records are held after a long gap in cluster time; null when there is no hold.</summary>
     public TimeSpan? ExpiryHold { get; init; }
 
+    /// <inheritdoc cref="PeerStatus.BrokenInvariants"/>
+    internal string? BrokenInvariants { get; init; }
+
     /// <summary>The expiry of the TLS certificate that must be renewed first; null when the replica uses no TLS or does not report the expiry.</summary>
     public DateTimeOffset? CertificateUntil { get; init; }
 
@@ -201,6 +204,7 @@ internal sealed class ClusterReport(ReplicaDirectory directory, PeerSet peers, F
             ConnectionsPercent = answered.ConnectionsPercent,
             LeaseGrace = answered.LeaseGraceMs > 0 ? TimeSpan.FromMilliseconds(answered.LeaseGraceMs) : null,
             ExpiryHold = answered.ExpiryHoldMs > 0 ? TimeSpan.FromMilliseconds(answered.ExpiryHoldMs) : null,
+            BrokenInvariants = answered.BrokenInvariants,
             CertificateUntil = answered.CertificateUntil is { } until ? DateTimeOffset.FromUnixTimeMilliseconds(until) : null,
             Renewal = answered.Renewal,
         };

@@ -50,6 +50,7 @@ internal sealed class StateMachineHost(
     /// <inheritdoc/>
     public async ValueTask ApplyAsync(LogEntry entry, CancellationToken token)
     {
+        var revision = store.Revision;
         try
         {
             if (entry.CommandId == LogEntry.MembershipCommand) await ApplyLockedAsync(entry, token).ConfigureAwait(false);
@@ -59,7 +60,9 @@ internal sealed class StateMachineHost(
         {
             // The log stops at this entry, so no later entry is applied. Unless the disk or a lack of memory is the reason, every replica fails at this
             // entry, and fails again after each restart.
-            fault.Raise(new(KindOf(e), e.Message, e));
+            var kind = KindOf(e);
+            var message = kind == ReplicaFaultKind.ApplyFailed ? ApplyFailure.Describe(e, entry.Index, revision) : e.Message;
+            fault.Raise(new(kind, message, e));
             throw;
         }
     }

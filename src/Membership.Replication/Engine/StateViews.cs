@@ -20,6 +20,8 @@ internal sealed class StateViews
         var options = context.Options;
         Checkpoints = new(options, _store.Summary, _quarantine, context.Time, context.Logger);
         Networks = new(_store.Current);
+        Invariants = new(_store, context.Time.Running(), context.Logger, lifetime.Stopped);
+        Invariants.OnLoaded(_store.Current);
         Events = new(revision: 0, options.WatchEventsMax, options.WatchBytesMax, () => _quarantine.Current);
         Events.CatchUpWith(_store.Current);
         _quarantine.Activated += Events.Wake;
@@ -32,6 +34,8 @@ internal sealed class StateViews
 
     /// <summary>Recent versions of all networks.</summary>
     public NetworkHistory Networks { get; }
+
+    public InvariantWatch Invariants { get; }
 
     public EventRing Events { get; }
 
@@ -57,6 +61,7 @@ internal sealed class StateViews
         StateReplacements++;
         Checkpoints.Forget();
         Networks.Restart(state);
+        Invariants.OnLoaded(state);
 
         // The events that led to a repaired state may differ from those that watchers have received.
         if (_quarantine.IsActive) Events.Restart(state.Revision);

@@ -40,6 +40,10 @@ internal static class HealthFindings
         ? null
         : $"{divergence.Message} The replica repairs itself from a peer if a majority agrees. Send clients to another replica, and keep the data folder.");
 
+    public static HealthFinding InvariantsHold(string? broken) => new("invariants_hold", broken is null
+        ? null
+        : $"The state breaks an invariant ({broken}): correct these records, and report the bug.", IsServed: true);
+
     public static HealthFinding HasVote(ReplicaStatus status) => new(
         "has_vote", status.Role == ReplicaRole.Standby ? status.MissingVote : null, IsServed: true);
 
@@ -94,6 +98,7 @@ internal static class HealthFindings
         ReplicaFaultKind.UnsupportedFormat => "Start it with the newer version of the library.",
         ReplicaFaultKind.DiskFull => "Make room, then start it again.",
         ReplicaFaultKind.LogFailed or ReplicaFaultKind.DiskSlow or ReplicaFaultKind.SnapshotFailed => "Check the disk, then start it again.",
+        ReplicaFaultKind.ApplyFailed => "A restart alone does not help.",
         ReplicaFaultKind.Removed => "Empty its data folder before you add it again, or leave it off.",
         ReplicaFaultKind.HistoryLost =>
             "Keep the data folder: it holds changes that the others have lost. "
@@ -195,6 +200,7 @@ internal sealed class ReplicaReadyCheck(MembershipReplica replica) : IHealthChec
             new("audit_window", StateWarnings.OfAuditWindow(window), IsServed: true),
             new("leases_expire", StateWarnings.OfLeaseGrace(state.LeaseGraceMs), IsServed: true),
             new("expired_are_removed", StateWarnings.OfExpiryHold(state.ExpiryHoldMs), IsServed: true),
+            HealthFindings.InvariantsHold(engine.Invariants.Broken),
             HealthFindings.DiskWritable(await engine.Disk.FindProblemAsync(cancellationToken).ConfigureAwait(false)),
             HealthFindings.CallsLeader(status, engine.Progress.CallsLeader),
             HealthFindings.Applies(status, engine.Progress.StandsStill),

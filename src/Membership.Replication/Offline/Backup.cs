@@ -21,23 +21,30 @@ public sealed record Backup(string Path, long Bytes, string Sha256, SnapshotHead
     /// <exception cref="OfflineException">
     /// <see cref="OfflineProblem.SnapshotDamaged"/>, <see cref="OfflineProblem.NewerFormat"/> or <see cref="OfflineProblem.IoFailed"/>.
     /// </exception>
-    public static Backup Read(string file)
+    public static Backup Read(string file) => Read(file, isStrict: true);
+
+    /// <summary>Reads and verifies a file. Unless <paramref name="isStrict"/> is set, its state may break invariants.</summary>
+    internal static Backup Read(string file, bool isStrict)
     {
         ArgumentNullException.ThrowIfNull(file);
-        return OfflineException.Guard(() => ReadChecked(System.IO.Path.GetFullPath(file)));
+        return OfflineException.Guard(() => ReadChecked(System.IO.Path.GetFullPath(file), isStrict));
     }
 
     /// <summary>Reads and verifies a backup from a stream.</summary>
     /// <param name="stream">The stream, positioned at the first byte of the backup. The stream must end after the backup.</param>
     /// <param name="name">The name of the backup in errors and in the result.</param>
+    /// <param name="isStrict">False to accept a state that breaks invariants.</param>
     /// <inheritdoc cref="Read(string)"/>
-    internal static Backup Read(Stream stream, string name) => OfflineException.Guard(() => ReadChecked(stream, name));
+    internal static Backup Read(Stream stream, string name, bool isStrict = true) => OfflineException.Guard(() => ReadChecked(stream, name, isStrict));
 
     /// <summary>Writes a state to a new file. After a crash, the file is either complete or missing.</summary>
     /// <param name="state">The state.</param>
     /// <param name="file">The path of the file. An existing file is not replaced.</param>
     /// <exception cref="OfflineException"><see cref="OfflineProblem.IoFailed"/>: the file already exists or cannot be written.</exception>
-    public static Backup Write(MembershipState state, string file)
+    public static Backup Write(MembershipState state, string file) => Write(state, file, isStrict: true);
+
+    /// <summary>Writes a state to a new file. Unless <paramref name="isStrict"/> is set, the state may break invariants.</summary>
+    internal static Backup Write(MembershipState state, string file, bool isStrict)
     {
         ArgumentNullException.ThrowIfNull(state);
         ArgumentNullException.ThrowIfNull(file);
@@ -48,19 +55,19 @@ public sealed record Backup(string Path, long Bytes, string Sha256, SnapshotHead
             using var pending = PendingFile.Beside(path, isPrivate: true);
             SnapshotWriter.Write(state, pending.Content);
             pending.Content.Position = 0;
-            var written = ReadChecked(pending.Content, pending.TemporaryPath);
+            var written = ReadChecked(pending.Content, pending.TemporaryPath, isStrict);
             pending.CommitNew(path);
             return written with { Path = path };
         });
     }
 
-    private static Backup ReadChecked(string path)
+    private static Backup ReadChecked(string path, bool isStrict)
     {
         using var stream = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, 128 * 1024, FileOptions.SequentialScan);
-        return ReadChecked(stream, path);
+        return ReadChecked(stream, path, isStrict);
     }
 
-    private static Backup ReadChecked(Stream stream, string path)
+    private static Backup ReadChecked(Stream stream, string path, bool isStrict)
     {
         if (!stream.CanSeek)
         {
@@ -68,7 +75,7 @@ public sealed record Backup(string Path, long Bytes, string Sha256, SnapshotHead
             using var copy = PrivateFiles.OpenTemporary();
             stream.CopyTo(copy);
             copy.Position = 0;
-            return ReadChecked(copy, path);
+            return ReadChecked(copy, path, isStrict);
         }
 
         var hash = new SnapshotHash(SHA256.HashData(stream));
@@ -77,7 +84,7 @@ public sealed record Backup(string Path, long Bytes, string Sha256, SnapshotHead
         stream.Position = 0;
         try
         {
-            var state = SnapshotReader.Read(stream);
+            var state = SnapshotReader.Read(stream, limits: null, isStrict);
             if (named is not null && (named.Index, named.Term) != (state.AppliedIndex, state.AppliedTerm))
                 throw Damaged(path, $"it was taken at index {state.AppliedIndex} of term {state.AppliedTerm}, which does not match its name");
             return new(path, stream.Length, hash.ToString(), SnapshotWriter.HeaderOf(state), state);

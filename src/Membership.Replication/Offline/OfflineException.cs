@@ -34,6 +34,7 @@ public sealed class OfflineException : Exception
         OfflineProblem.RevisionGone => "revision_gone",
         OfflineProblem.RevisionAhead => "revision_ahead",
         OfflineProblem.OtherSecret => "other_secret",
+        OfflineProblem.ApplyFailed => "apply_failed",
         _ => "io_failed",
     };
 
@@ -124,4 +125,7 @@ public enum OfflineProblem
 
     /// <summary><c>other_secret</c>: the tokens of the state need another cluster secret.</summary>
     OtherSecret,
+
+    /// <summary><c>apply_failed</c>: the state machine threw an exception. The message names the log index and the last good revision.</summary>
+    ApplyFailed,
 }

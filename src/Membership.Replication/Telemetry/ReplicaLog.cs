@@ -341,6 +341,15 @@ internal static partial class ReplicaLog
         198, LogLevel.Warning, "Bootstrap is still set, but cluster {Cluster} exists. Remove it, or a start without the data could create an empty cluster.")]
     public static partial void BootstrapIsStillSet(this ILogger logger, string cluster);
 
+    /// <summary>An intact snapshot has records that break an invariant.</summary>
+    [OperatorAction("Report the bug, and [correct the records](../operate/repair.md#a-broken-invariant).")]
+    [LoggerMessage(146, LogLevel.Warning, "The snapshot at revision {Revision} is intact and usable, but breaks an invariant: {Violations}.")]
+    public static partial void InvariantsBroken(this ILogger logger, ulong revision, string violations);
+
+    /// <summary>Later writes have corrected the records.</summary>
+    [LoggerMessage(147, LogLevel.Information, "All invariants hold again at revision {Revision}.")]
+    public static partial void InvariantsHold(this ILogger logger, ulong revision);
+
     /// <summary>The replica's own address in `Replicas` changed, and the cluster does not know the new one.</summary>
     [OperatorAction("Follow the message.")]
     [LoggerMessage(192, LogLevel.Error, "{Problem}")]

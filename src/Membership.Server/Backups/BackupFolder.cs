@@ -28,7 +28,8 @@ internal sealed record BackupFolder(string Path, string ClusterId, string Replic
     public Backup Save(MembershipState state, DateTimeOffset now)
     {
         DurableFolder.Create(Path);
-        return Backup.Write(state, System.IO.Path.Combine(Path, $"{Prefix}{now.UtcDateTime.ToString(Time, CultureInfo.InvariantCulture)}{Extension}"));
+        var name = $"{Prefix}{now.UtcDateTime.ToString(Time, CultureInfo.InvariantCulture)}{Extension}";
+        return Backup.Write(state, System.IO.Path.Combine(Path, name), isStrict: false);
     }
 
     /// <summary>

@@ -76,6 +76,7 @@ internal sealed class BackupService : BackgroundService
             var backup = Save(await _replica.ReadAsync(token));
             _newestAt = _folder.NewestAt(_time.GetUtcNow());
             _logger.LogInformation("Saved the backup {File}: revision {Revision}, {Bytes} bytes.", backup.Path, backup.Header.Revision, backup.Bytes);
+            _replica.Engine.Invariants.OnLoaded(backup.State);
             Prune(backup.State);
             return Shorter(_plan.Every, WaitMax);
         }

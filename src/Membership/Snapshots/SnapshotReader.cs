@@ -15,7 +15,13 @@ public static class SnapshotReader
     /// <param name="limits">The limits; null for <see cref="Limits.Production"/>.</param>
     /// <exception cref="SnapshotFormatException">The snapshot is invalid. The message names the fault and its position.</exception>
     /// <exception cref="UnsupportedFormatException">The snapshot or its state has a newer format.</exception>
-    public static MembershipState Read(Stream input, Limits? limits = null)
+    public static MembershipState Read(Stream input, Limits? limits = null) => Read(input, limits, isStrict: true);
+
+    /// <summary>
+    /// Reads a complete snapshot. Unless <paramref name="isStrict"/> is set, an intact snapshot may break invariants, because it is the state that a cluster
+    /// was already serving. <see cref="MembershipState.BrokenAtLoad"/> then names them.
+    /// </summary>
+    internal static MembershipState Read(Stream input, Limits? limits, bool isStrict)
     {
         ArgumentNullException.ThrowIfNull(input);
         using var blocks = new SnapshotBlockReader(input);
@@ -35,7 +41,7 @@ public static class SnapshotReader
         }
 
         blocks.ReadFooter();
-        return loader.Finish(blocks.BlockOffset);
+        return loader.Finish(blocks.BlockOffset, isStrict);
     }
 
     /// <summary>Reads and verifies only the header.</summary>

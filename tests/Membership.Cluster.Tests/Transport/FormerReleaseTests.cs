@@ -20,7 +20,7 @@ public sealed class FormerReleaseTests
         ConfigurationIndex = 2, Voters = ["a", "b"], FoundedWith = [1, ulong.MaxValue], IsFetchingSnapshot = true, InstalledSnapshotIndex = 3, Revision = 77,
         Digest = [.. Enumerable.Range(0, 16).Select(i => (byte)i)], NewestStateVersion = 3, HeldStateVersion = 8, FoundingId = 9,
         OwnBytesMax = 11, OwnCallerBytesMax = 12, StateBytes = 13, StateBytesMax = 14, LeaseGraceMs = 15, ExpiryHoldMs = 16, HasUnusableCertificate = true,
-        OtherSecretId = "other", FullestRoom = "nodes", FullestRoomPercent = 17, ConnectionsPercent = 18, OptionalKeyId = "optional",
+        OtherSecretId = "other", FullestRoom = "nodes", FullestRoomPercent = 17, ConnectionsPercent = 18, OptionalKeyId = "optional", BrokenInvariants = "I1",
         HasDiverged = true, IsVoter = true, MissingVote = "no", HasClockSkew = true,
         IsReader = true, Source = "r2", AgeMs = 120,
         IsDiskPaused = true, SnapshotIndex = 4, SnapshotTime = 1_700_000_000_123, StateVersion = 2, SecretId = "s", PeerKeyId = "k", AdminTokens = "t", WeakTokens = 0,

@@ -83,6 +83,30 @@ public sealed class InvalidStateTests
         Assert.Contains($"invariant {damage.Split(' ')[0]}:", exception.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [MemberData(nameof(Names))]
+    public void A_replica_loads_an_invalid_state_unless_its_audit_chain_is_broken(string damage)
+    {
+        var sound = SoundState();
+        var draft = new Draft(sound);
+        Damages[damage](draft);
+        var invalid = draft.Publish(sound.AppliedIndex, sound.AppliedTerm);
+        using var file = new MemoryStream();
+        SnapshotWriter.Write(invalid, file);
+        file.Position = 0;
+
+        var invariant = damage.Split(' ')[0];
+        if (invariant == "I11")
+        {
+            Assert.Throws<SnapshotFormatException>(() => SnapshotReader.Read(file, limits: null, isStrict: false));
+            return;
+        }
+
+        var loaded = SnapshotReader.Read(file, limits: null, isStrict: false);
+        Assert.Equal(invalid.Digest, loaded.Digest);
+        Assert.StartsWith($"{invariant}:", loaded.BrokenAtLoad, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_snapshot_with_a_gap_in_the_audit_trail_is_rejected()
     {

@@ -63,7 +63,7 @@ internal sealed record SnapshotFile(string Path, long Index, long Term, long Len
         if (new SnapshotHash(SHA256.HashData(stream)) != Hash) throw new InvalidDataException("its SHA-256 does not match its name");
     }
 
-    /// <summary>Reads the state, after checking the file against its name.</summary>
+    /// <summary>Reads the state, after checking the file against its name. The state may break invariants.</summary>
     /// <exception cref="InvalidDataException">The file is damaged or does not match its name.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
     /// <exception cref="UnsupportedFormatException">The file is valid, but was written by a newer version of the library.</exception>
@@ -75,7 +75,7 @@ internal sealed record SnapshotFile(string Path, long Index, long Term, long Len
         MembershipState state;
         try
         {
-            state = SnapshotReader.Read(stream, limits);
+            state = SnapshotReader.Read(stream, limits, isStrict: false);
         }
         catch (SnapshotFormatException e)
         {
