@@ -1,7 +1,8 @@
 // A web service with an embedded replica. ThreeNodeCluster runs three of them.
-// To start your own, copy this file into a "dotnet new web" project that references Membership.Registry. src/docs/embed/host.md shows the settings.
+// To start your own, copy this file into a "dotnet new web" project that references Membership.Web. src/docs/embed/production.md shows the settings.
 using Membership;
 using Membership.Client;
+using Membership.Replication;
 
 var builder = WebApplication.CreateBuilder(args);
 builder.Services.AddMembership(builder.Configuration);
@@ -26,5 +27,13 @@ app.MapGet("/networks/{name}", async Task<IResult> (string name, IMembership mem
     var found = await membership.FindNetworkAsync(name);
     return found is null ? TypedResults.NotFound() : TypedResults.Ok(found.Network);
 });
+
+// Machines fetch the cluster id before they enrol, because a restore changes it.
+app.MapGet("/cluster-id", (MembershipReplica replica) => replica.Status.ClusterId).AllowAnonymous();
+app.MapMembershipEnrolment("/enrol", async machine => TypedResults.Ok((await machine.EnrolAsync()).Node)).AllowAnonymous();
+
+// Neither probe depends on the other replicas.
+app.MapHealthChecks("/health/live", new() { Predicate = check => check.Name == "membership-live" });
+app.MapHealthChecks("/health/ready", new() { Predicate = check => !check.Name.StartsWith("membership-", StringComparison.Ordinal) });
 
 return await app.RunReplicaAsync();

@@ -49,7 +49,7 @@ public sealed partial class ExampleTests : IDisposable
         return
         [
             $"--contentRoot={_root.FullName}", $"--Registry:SecretFile={secret}", $"--Membership:DataFolder={Path.Combine(_root.FullName, "data")}",
-            $"--Membership:Replicas:0:Address={port}", "--Logging:LogLevel:Default=None",
+            $"--Membership:Replicas:0:Address={port}", "--Membership:Bootstrap=true", "--Logging:LogLevel:Default=None",
             "--hostBuilder:reloadConfigOnChange=false", "--urls=http://127.0.0.1:0",
         ];
     }
