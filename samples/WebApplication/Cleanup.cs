@@ -7,7 +7,7 @@ using Membership.Replication;
 namespace SmallRegistry;
 
 /// <summary>Deregisters the hosts that have not reported for the time in the setting <c>HostLifetime</c>, unless they are suspended.</summary>
-internal sealed class Cleanup(IMembership membership, MembershipReplica replica, IConfiguration settings) : ILeaderJob
+internal sealed class Cleanup(IMembership membership, MembershipReplica replica, IConfiguration settings, ILogger<Cleanup> logger) : ILeaderJob
 {
     public async Task RunAsync(Leadership leadership)
     {
@@ -28,7 +28,9 @@ internal sealed class Cleanup(IMembership membership, MembershipReplica replica,
                     .Require(leadership.Fence)
                     .Require(Condition.UnchangedSince(seen.Revision, seen.Scope, Hosts.LastSeen))
                     .DeregisterNode(seen.Scope.Node!.Value, allowReturn: true);
-                await membership.RunTransactionAsync(removal, leadership.Ended);
+                var outcome = await membership.RunTransactionAsync(removal, leadership.Ended);
+                if (outcome.Code is not (Code.Ok or Code.ConditionFailed))
+                    logger.LogWarning("Could not remove the idle host {Host}: {Outcome}. The next round tries again.", seen.Scope.Node, outcome);
             }
         }
     }
