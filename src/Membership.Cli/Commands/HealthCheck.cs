@@ -127,6 +127,10 @@ internal sealed record HealthCheck(string Name, string Subject, string? Problem)
                 yield return new("clients_have_room", replica.Replica, crowded) { IsAdvice = true };
         }
 
+        // This is advice, because it must not hold up the upgrade to a release that fixes the bug.
+        foreach (var replica in replicas.Where(replica => replica.BrokenInvariants is not null))
+            yield return new("invariants_hold", replica.Replica, $"{replica.BrokenInvariants}, correct these records and report the bug") { IsAdvice = true };
+
         foreach (var replica in replicas.Where(replica => replica.HeldVersion is not null))
             yield return new("version_free", replica.Replica, DescribeHold(replica)) { IsAdvice = true };
 

@@ -175,7 +175,7 @@ internal static partial class ReplicaLog
     // Faults and the disk.
 
     /// <summary>The replica serves nothing until the process starts again.</summary>
-    [OperatorAction("Follow the advice for that code in the `not_stopped` health check.")]
+    [OperatorAction("Follow the message, and look up the code under [exit codes](exit-codes.md#replica).")]
     [LoggerMessage(150, LogLevel.Critical, "The replica stops ({Code}): {Message}")]
     public static partial void Stops(this ILogger logger, Exception? problem, string code, string message);
 
@@ -254,7 +254,7 @@ internal static partial class ReplicaLog
     public static partial void TooManyPeers(this ILogger logger, EndPoint? remote, int max);
 
     /// <summary>The caller broke the protocol, or stopped.</summary>
-    [OperatorAction("Nothing, if that replica was stopped. Otherwise find out which program connects from there.")]
+    [OperatorAction("Nothing, if that replica was stopped. Otherwise follow the message, or find out which program connects from there.")]
     [LoggerMessage(166, LogLevel.Warning, "The connection from {Remote} ended: {Problem}")]
     public static partial void PeerConnectionEnded(this ILogger logger, EndPoint? remote, string problem);
 
@@ -323,6 +323,32 @@ internal static partial class ReplicaLog
     /// <summary>The cluster exists, and this replica has a vote in it.</summary>
     [LoggerMessage(191, LogLevel.Information, "Created the cluster with {Replicas}.")]
     public static partial void Founded(this ILogger logger, string replicas);
+
+    /// <summary>A replica that this one has called proves another peer key.</summary>
+    [OperatorAction("Give all replicas the same secret file, and the same `PeerKey` if you set one. Then restart them.")]
+    [LoggerMessage(196, LogLevel.Warning, "{Replica} and this replica have different keys: give all replicas the same cluster secret or PeerKey.")]
+    public static partial void KeysDiffer(this ILogger logger, string replica);
+
+    /// <summary>A replica outside development has bootstrapped a cluster.</summary>
+    [OperatorAction("Nothing on the first start. Otherwise stop the replicas before they reissue ids, and mount the original volumes or restore a backup.")]
+    [LoggerMessage(
+        197, LogLevel.Warning, "Bootstrap created the new, empty cluster {Cluster} in {Folder}. If you expected existing data, stop now and check the volume.")]
+    public static partial void CreatedEmptyCluster(this ILogger logger, string cluster, string folder);
+
+    /// <summary>A replica outside development has <c>Bootstrap</c> set although its cluster exists.</summary>
+    [OperatorAction("Remove `Bootstrap` or `--bootstrap` from the settings. No restart is needed.")]
+    [LoggerMessage(
+        198, LogLevel.Warning, "Bootstrap is still set, but cluster {Cluster} exists. Remove it, or a start without the data could create an empty cluster.")]
+    public static partial void BootstrapIsStillSet(this ILogger logger, string cluster);
+
+    /// <summary>An intact snapshot has records that break an invariant.</summary>
+    [OperatorAction("Report the bug, and [correct the records](../operate/repair.md#a-broken-invariant).")]
+    [LoggerMessage(146, LogLevel.Warning, "The snapshot at revision {Revision} is intact and usable, but breaks an invariant: {Violations}.")]
+    public static partial void InvariantsBroken(this ILogger logger, ulong revision, string violations);
+
+    /// <summary>Later writes have corrected the records.</summary>
+    [LoggerMessage(147, LogLevel.Information, "All invariants hold again at revision {Revision}.")]
+    public static partial void InvariantsHold(this ILogger logger, ulong revision);
 
     /// <summary>The replica's own address in `Replicas` changed, and the cluster does not know the new one.</summary>
     [OperatorAction("Follow the message.")]
