@@ -64,7 +64,13 @@ internal static class ImportCommand
     public static ToolCommand Create() => new(
         "import", "Converts a Pilot registry's state file into a backup for 'snapshot restore' (offline). Reports changed and skipped records.",
         [StateFile, SecretFile, Out, Owners, Keys, IgnoreChecksum, DryRun, CommonOptions.Yes],
-        context => context.Get(DryRun) ? ShowAsync(context, null) : ImportAsync(context));
+        context => context.Get(DryRun) ? PreviewAsync(context) : ImportAsync(context));
+
+    private static Task PreviewAsync(CommandContext context)
+    {
+        context.WarnIfGiven("on a dry run", Out);
+        return ShowAsync(context, file: null);
+    }
 
     private static async Task ImportAsync(CommandContext context)
     {
