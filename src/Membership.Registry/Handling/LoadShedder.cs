@@ -22,6 +22,9 @@ internal sealed class LoadShedder(int permits, TimeSpan retryMax, TimeProvider t
     // The queue leaves a quarter of the available connections to admins and running machines.
     private const int QueuedPerFreeConnection = 3;
 
+    // A short queue clears quickly after a cold start or a stall, although its pace so far is slow.
+    private const int ShortQueuePerPermit = 4;
+
     private static readonly TimeSpan RetryMin = TimeSpan.FromSeconds(1);
 
     // A slower pace is due to an election or the JIT compiler, and does not last.
@@ -65,11 +68,17 @@ internal sealed class LoadShedder(int permits, TimeSpan retryMax, TimeProvider t
         {
             if (_queued == 0) (_busySince, _started) = (time.GetTimestamp(), 0);
             if (_queued / QueuedPerFreeConnection >= freeConnections) return false;
-            var isPaceKnown = time.GetElapsedTime(_busySince) >= WaitMax;
-            if (isPaceKnown && _queued * MeasureInterval() > WaitMax) return false;
+            if (WouldWaitTooLong()) return false;
             _queued++;
             return true;
         }
+    }
+
+    private bool WouldWaitTooLong()
+    {
+        if (_queued < ShortQueuePerPermit * permits) return false;
+        if (time.GetElapsedTime(_busySince) < WaitMax) return false;
+        return _queued * MeasureInterval() > WaitMax;
     }
 
     private async ValueTask<Permit> WaitAsync(CancellationToken cancel, CancellationToken closed)

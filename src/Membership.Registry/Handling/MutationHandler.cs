@@ -24,7 +24,9 @@ internal sealed class MutationHandler(
         if (queued.Refusal is { } overload)
         {
             source.Order.Record(request, turn, new(overload.Code, 0));
-            writer.WriteError(overload);
+
+            // The delay must end well within a client's default timeout. Otherwise a fleet would time out together, and come back together.
+            writer.WriteError(overload with { RetryAfter = overload.RetryAfter / 3 });
             return Identity.Nobody;
         }
 

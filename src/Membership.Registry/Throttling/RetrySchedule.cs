@@ -1,7 +1,7 @@
 namespace Membership.Registry.Throttling;
 
-/// <summary>Spreads the retries of rejected clients over the time that it takes to serve them. With a fixed delay, rejecting a fleet would use all CPU.</summary>
-/// <remarks>Thread-safe.</remarks>
+/// <summary>Spreads the retries of rejected clients over the time that it takes to serve them.</summary>
+/// <remarks>With a fixed delay, rejecting a large fleet would use all CPU time. Thread-safe.</remarks>
 internal sealed class RetrySchedule(TimeSpan delayMax, TimeProvider time)
 {
     public static readonly TimeSpan EnrolmentDelayMax = TimeSpan.FromMinutes(1);

@@ -39,6 +39,19 @@ public sealed class LoadShedderTests
     }
 
     [Fact]
+    public void A_stall_rejects_nothing_while_the_queue_is_short()
+    {
+        var queue = new LoadShedder(permits: 64, RetryMax, _time, () => _reports++);
+        for (var i = 0; i < 300; i++)
+        {
+            _ = queue.EnterAsync(int.MaxValue, default).AsTask();
+            _time.Advance(TimeSpan.FromMilliseconds(20));
+        }
+
+        Assert.Equal((0, 300 - 64), (_reports, queue.Queued));
+    }
+
+    [Fact]
     public void The_queue_leaves_a_quarter_of_the_connections_free()
     {
         for (var i = 0; i < 400; i++) Enter(1, freeConnections: 400 - _queue.Queued);

@@ -15,7 +15,8 @@ internal sealed class LoadBalancer(Hosts hosts, bool isOpenLoop) : IDisposable
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(20);
     private static readonly Regex ErrorCode = new("\"code\":\"(\\w+)\"");
 
-    private readonly SocketsHttpHandler _sockets = new() { UseProxy = false, MaxConnectionsPerServer = isOpenLoop ? int.MaxValue : 500, MaxResponseDrainSize = 0 };
+    private readonly SocketsHttpHandler _sockets =
+        new() { UseProxy = false, MaxConnectionsPerServer = isOpenLoop ? int.MaxValue : 500, MaxResponseDrainSize = 0 };
 
     /// <param name="path">The route.</param>
     /// <param name="source">The number of the sender, from which its IP address follows.</param>
