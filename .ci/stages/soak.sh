@@ -3,4 +3,4 @@
 
 compile build tests/Programs/Membership.BadDay
 check "embedded soak test" timeout 600 dotnet run --project tests/Programs/Membership.BadDay --no-build -- \
-  embedded --Nodes=3000 --ContainerMiB=256 --LeaseSeconds=30 --StateBytes=2400000 --StormNodes=1000 --Factors=10
+  embedded --Nodes=3000 --ContainerMiB=256 --LeaseSeconds=30 --StateBytes=2400000 --StormNodes=1000 --Factors=10 --StormCpus=2
