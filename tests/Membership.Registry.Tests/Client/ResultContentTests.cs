@@ -126,8 +126,10 @@ public sealed class ResultContentTests
         : type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly).Concat(FieldsOf(type.BaseType));
 
     // An outcome ignores its age, and only a real write has a request id. Explicit fields hold caches and properties that are documented as ignored.
-    private static bool IsCompared(FieldInfo field) =>
-        field.IsDefined(typeof(CompilerGeneratedAttribute)) && DefinitionOf(field.DeclaringType) != typeof(ClientOutcome<>);
+    // An event stays equal whichever network's watch delivers it.
+    private static bool IsCompared(FieldInfo field) => field.IsDefined(typeof(CompilerGeneratedAttribute))
+        && DefinitionOf(field.DeclaringType) != typeof(ClientOutcome<>)
+        && field.FieldType.Name != "WatchedNetwork";
 
     // Fills every field from the seed. Two examples never share a collection, so comparing references fails.
     private static object? Example(Type type, byte seed)
