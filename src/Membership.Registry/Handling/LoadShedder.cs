@@ -25,6 +25,7 @@ internal sealed class LoadShedder(int permits, TimeSpan retryMax, TimeProvider t
     // A short queue clears quickly after a cold start or a stall, although its pace so far is slow.
     private const int ShortQueuePerPermit = 4;
 
+    private static readonly TimeSpan PriorityWaitMax = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryMin = TimeSpan.FromSeconds(1);
 
     // A slower pace is due to an election or the JIT compiler, and does not last.
@@ -40,6 +41,9 @@ internal sealed class LoadShedder(int permits, TimeSpan retryMax, TimeProvider t
     private long _busySince = time.GetTimestamp();
     private long _started;
 
+    /// <summary>A more urgent queue. While it falls behind, this one admits nothing, because both need the same CPUs.</summary>
+    public LoadShedder? YieldsTo { get; init; }
+
     public int Queued => Volatile.Read(ref _queued);
 
     public long Running => permits - _limiter.GetStatistics()!.CurrentAvailablePermits;
@@ -50,6 +54,7 @@ internal sealed class LoadShedder(int permits, TimeSpan retryMax, TimeProvider t
     /// <param name="closed">The same, for the request's connection.</param>
     public ValueTask<Permit> EnterAsync(int freeConnections, CancellationToken cancel, CancellationToken closed = default)
     {
+        if (YieldsTo?.ExpectsWaitOver(PriorityWaitMax) is true) return new(Reject());
         var lease = _limiter.AttemptAcquire();
         if (lease.IsAcquired) return new(Hold(lease));
         return TryEnqueue(freeConnections) ? WaitAsync(cancel, closed) : new(Reject());
@@ -68,17 +73,16 @@ internal sealed class LoadShedder(int permits, TimeSpan retryMax, TimeProvider t
         {
             if (_queued == 0) (_busySince, _started) = (time.GetTimestamp(), 0);
             if (_queued / QueuedPerFreeConnection >= freeConnections) return false;
-            if (WouldWaitTooLong()) return false;
+            if (_queued >= ShortQueuePerPermit * permits && ExpectsWaitOver(WaitMax)) return false;
             _queued++;
             return true;
         }
     }
 
-    private bool WouldWaitTooLong()
+    // The pace counts only after the queue has been busy for as long as the wait in question.
+    private bool ExpectsWaitOver(TimeSpan wait)
     {
-        if (_queued < ShortQueuePerPermit * permits) return false;
-        if (time.GetElapsedTime(_busySince) < WaitMax) return false;
-        return _queued * MeasureInterval() > WaitMax;
+        lock (_sync) return time.GetElapsedTime(_busySince) >= wait && _queued * MeasureInterval() > wait;
     }
 
     private async ValueTask<Permit> WaitAsync(CancellationToken cancel, CancellationToken closed)
@@ -118,21 +122,30 @@ internal sealed class LoadShedder(int permits, TimeSpan retryMax, TimeProvider t
 
 /// <summary>A queue for each kind of request that a starting fleet sends, so that no kind waits behind another.</summary>
 /// <remarks>
-/// A machine's later requests have more permits, so the replica enrols no more machines than it can go on to serve. Their retry delays are far below the
+/// A machine's later requests have more permits, so that they keep up with the enrolments. Their retry delays are far below the
 /// shortest lease. The queues measure the CPU, so they run in real time even when the replica's clock is virtual.
 /// </remarks>
-internal sealed class LoadShedders(Action<string> report)
+internal sealed class LoadShedders
 {
     // Enrolments run as the host's admin, and must leave most of its 1 000 open writes to kicks and suspensions.
     private static readonly int Cpus = Math.Min(Environment.ProcessorCount, 8);
     private static readonly TimeSpan WithinLease = TimeSpan.FromSeconds(8);
 
-    public LoadShedder Enrolments { get; } = new(32 * Cpus, RetrySchedule.EnrolmentDelayMax, TimeProvider.System, () => report("enrolments"));
+    public LoadShedders(Action<string> report)
+    {
+        var time = TimeProvider.System;
+        SignedWithoutBody = new(128 * Cpus, WithinLease, time, () => report("signed requests without a body"));
+        SignedWithBody = new(128 * Cpus, WithinLease, time, () => report("signed requests with a body"));
+        Streams = new(64 * Cpus, WithinLease, time, () => report("new peer streams")) { YieldsTo = SignedWithoutBody };
+        Enrolments = new(32 * Cpus, RetrySchedule.EnrolmentDelayMax, time, () => report("enrolments")) { YieldsTo = SignedWithoutBody };
+    }
 
-    public LoadShedder Streams { get; } = new(64 * Cpus, WithinLease, TimeProvider.System, () => report("new peer streams"));
+    public LoadShedder Enrolments { get; }
 
-    public LoadShedder SignedWithBody { get; } = new(128 * Cpus, WithinLease, TimeProvider.System, () => report("signed requests with a body"));
+    public LoadShedder Streams { get; }
+
+    public LoadShedder SignedWithBody { get; }
 
     /// <summary>The queue of renewals, which the library cannot tell from a host's other routes.</summary>
-    public LoadShedder SignedWithoutBody { get; } = new(128 * Cpus, WithinLease, TimeProvider.System, () => report("signed requests without a body"));
+    public LoadShedder SignedWithoutBody { get; }
 }

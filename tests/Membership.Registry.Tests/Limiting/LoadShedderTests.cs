@@ -52,6 +52,20 @@ public sealed class LoadShedderTests
     }
 
     [Fact]
+    public async Task A_queue_admits_nothing_while_a_more_urgent_one_falls_behind()
+    {
+        var yielding = new LoadShedder(permits: 10, RetryMax, _time, () => { }) { YieldsTo = _queue };
+        var urgent = Enter(100);
+        Assert.Null((await yielding.EnterAsync(100, default)).Refusal);
+
+        _time.Advance(TimeSpan.FromSeconds(1));
+        Assert.Equal(Code.Overloaded, (await yielding.EnterAsync(100, default)).Refusal?.Code);
+
+        foreach (var request in urgent[..90]) await ServeAsync(request, TimeSpan.Zero);
+        Assert.Null((await yielding.EnterAsync(100, default)).Refusal);
+    }
+
+    [Fact]
     public void The_queue_leaves_a_quarter_of_the_connections_free()
     {
         for (var i = 0; i < 400; i++) Enter(1, freeConnections: 400 - _queue.Queued);
