@@ -87,7 +87,7 @@ public sealed partial class MembershipReplica : IAsyncDisposable
     internal ReplicaMeter Meter { get; }
 
     /// <summary>The certificates, including those for clients.</summary>
-    internal CertificateWatch Certificates { get; }
+    internal CertificateMonitor Certificates { get; }
 
     /// <summary>The engine, which contains the running parts. Throws before the start.</summary>
     internal ReplicaEngine Engine => _engine ?? throw new InvalidOperationException("The replica is not started.");

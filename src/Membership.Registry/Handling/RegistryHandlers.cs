@@ -100,7 +100,7 @@ public sealed partial class RegistryHandlers
     internal ReplicaMeter Meter => _replica.Meter;
 
     /// <summary>Monitors the replica's certificates, including that of the endpoint.</summary>
-    internal CertificateWatch Certificates => _replica.Certificates;
+    internal CertificateMonitor Certificates => _replica.Certificates;
 
     /// <inheritdoc cref="MutationAdmission.Pauses"/>
     internal ProcessPauses Pauses { get => _admission.Pauses; init => _admission.Pauses = value; }

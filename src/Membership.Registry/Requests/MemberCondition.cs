@@ -33,14 +33,14 @@ internal sealed record MemberCondition(Actor Caller, NetworkId Network, Role Rol
     /// <summary>Returns the first expiry of a required membership after a time, in Unix ms; null for none.</summary>
     public static long? NextExpiry(IReadOnlyList<MemberCondition> conditions, MembershipState state, long after)
     {
-        var next = EndTables.Never;
+        var next = ExpiryTables.Never;
         for (var i = 0; i < conditions.Count && state.Tables.Ends.AreDates; i++)
         {
             var end = state.Tables.Ends.EndOf(conditions[i].Network, conditions[i].Caller.Node);
             if (end > after) next = Math.Min(next, end);
         }
 
-        return next == EndTables.Never ? null : next;
+        return next == ExpiryTables.Never ? null : next;
     }
 
     private bool HoldsIn(MembershipState state) =>

@@ -41,7 +41,7 @@ internal sealed class RaftParts
 
     public ReplicaCluster Cluster { get; }
 
-    public ProgressWatch Watch { get; }
+    public ProgressMonitor Watch { get; }
 
     public Progress Progress { get; }
 
@@ -49,7 +49,7 @@ internal sealed class RaftParts
 
     public ElectionEligibility Eligibility { get; }
 
-    public SlowDiskWatch DiskWatch { get; }
+    public SlowDiskMonitor DiskWatch { get; }
 
     public ClockAgreement Clocks { get; }
 

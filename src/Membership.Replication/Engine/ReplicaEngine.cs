@@ -34,7 +34,7 @@ internal sealed class ReplicaEngine : IAsyncDisposable
     public ReadBarrier Reads { get; }
     public ProposalRouter Proposals { get; }
     public ClusterReport Report { get; }
-    public ToleranceWatch Tolerance { get; }
+    public ToleranceMonitor Tolerance { get; }
 
     public DiskProbe Disk => _common.Files.Disk;
 
@@ -45,14 +45,14 @@ internal sealed class ReplicaEngine : IAsyncDisposable
     public SnapshotScheduler Scheduler => _common.Storage.Scheduler;
     public Checkpoints Checkpoints => _common.Storage.Views.Checkpoints;
     public NetworkHistory Networks => _common.Storage.Views.Networks;
-    public InvariantWatch Invariants => _common.Storage.Views.Invariants;
+    public InvariantMonitor Invariants => _common.Storage.Views.Invariants;
     public EventRing Events => _common.Storage.Views.Events;
     public EventDelivery Delivery => _common.Storage.Views.Delivery;
     public ReplicaCluster Cluster => _common.Raft.Cluster;
     public ClockAgreement Clocks => _common.Raft.Clocks;
     public Progress Progress => _common.Raft.Progress;
 
-    public ProgressWatch Watch => _common.Raft.Watch;
+    public ProgressMonitor Watch => _common.Raft.Watch;
 
     public LeadershipLoop Leadership => _role.Requests.Leadership;
     public ClusterChanges Changes => _role.Requests.Changes;
@@ -111,7 +111,7 @@ internal sealed class ReplicaEngine : IAsyncDisposable
             try
             {
                 // The simulator owns the thread pool.
-                if (context.Time is not IRunningClock) lifetime.OnClose(ThreadPoolWatch.Shared.Join(context.Options.ExtraThreadsMax, context.Logger));
+                if (context.Time is not IRunningClock) lifetime.OnClose(ThreadPoolMonitor.Shared.Join(context.Options.ExtraThreadsMax, context.Logger));
                 if (await OpenAsync(context, lifetime, token).ConfigureAwait(false) is { } common)
                 {
                     var engine = new ReplicaEngine(common) { Accepted = accepted };
@@ -195,10 +195,10 @@ internal sealed class ReplicaEngine : IAsyncDisposable
         peers.Exchange.Add(CheckStatusesAsync);
         var rebuild = new StateRebuild(
             Store, Log, Snapshots, Scheduler, storage.Transfer, peers.Channels, Quarantine, storage.Views.ReplaceState, files.Folder.EvidencePath, Fault, logger);
-        var divergence = new DivergenceWatch(Cluster, peers.Channels, peers.Exchange, Quarantine, Checkpoints, rebuild, raft.Eligibility, raft.IsVoter, time);
+        var divergence = new DivergenceMonitor(Cluster, peers.Channels, peers.Exchange, Quarantine, Checkpoints, rebuild, raft.Eligibility, raft.IsVoter, time);
         lifetime.Run(divergence.RunAsync);
         lifetime.Run(storage.Repair.RunAsync);
-        lifetime.Run(new LogWatch(Log, Fault).RunAsync);
+        lifetime.Run(new LogMonitor(Log, Fault).RunAsync);
         lifetime.Run(raft.DiskWatch.WatchAsync);
         lifetime.Run(context.Certificates.RunAsync);
         lifetime.Run(StopAtFaultAsync);

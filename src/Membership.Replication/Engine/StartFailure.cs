@@ -25,7 +25,7 @@ internal static class StartFailure
     {
         ReplicaFaultException or DataFolderException or LogOpenException or ArgumentException or OperationCanceledException => null,
         UnsupportedFormatException => new ReplicaFaultException(new(ReplicaFaultKind.UnsupportedFormat, exception.Message, exception)),
-        LogFailedException e => new ReplicaFaultException(LogWatch.FaultOf(e)),
+        LogFailedException e => new ReplicaFaultException(LogMonitor.FaultOf(e)),
         _ when exception.GetBaseException() is SocketException e => OfAddress(e, exception, options),
         IOException or UnauthorizedAccessException => DataFolderException.ForFile(exception, options.DataFolder),
         _ => new ReplicaFaultException(new(ReplicaFaultKind.Internal, exception.Message, exception)),

@@ -35,7 +35,7 @@ internal sealed class StateViews
     /// <summary>Recent versions of all networks.</summary>
     public NetworkHistory Networks { get; }
 
-    public InvariantWatch Invariants { get; }
+    public InvariantMonitor Invariants { get; }
 
     public EventRing Events { get; }
 

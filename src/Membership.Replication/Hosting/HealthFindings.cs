@@ -128,7 +128,7 @@ internal static class HealthFindings
             + "The replica continues by itself when the disk responds."
         : null);
 
-    public static HealthFinding ThreadPoolServes(ThreadPoolWatch pool) => new("thread_pool_serves", pool.IsStarved
+    public static HealthFinding ThreadPoolServes(ThreadPoolMonitor pool) => new("thread_pool_serves", pool.IsStarved
         ? $"Work has waited {pool.Delay.TotalMilliseconds:0} ms for the thread pool: find the code that blocks its threads, or raise ExtraThreadsMax. "
             + "If the host fixes the pool's minimum by ThreadPoolMinThreads, raise or remove that setting."
         : null, IsServed: true);
@@ -190,7 +190,7 @@ internal sealed class ReplicaReadyCheck(MembershipReplica replica) : IHealthChec
             HealthFindings.ClusterTime(status),
             HealthFindings.CertificatesValid(replica.Certificates.First, replica.Certificates.Problem),
             HealthFindings.DiskAnswers(status.DiskPause),
-            HealthFindings.ThreadPoolServes(ThreadPoolWatch.Shared),
+            HealthFindings.ThreadPoolServes(ThreadPoolMonitor.Shared),
             HealthFindings.CaughtUp(status, engine.CommitIndexAtStart),
             HealthFindings.Lag(engine.Lag, replica.ReadyLagMax),
             HealthFindings.HasRoomForSnapshots(engine.Scheduler.SpaceProblem),
@@ -207,7 +207,7 @@ internal sealed class ReplicaReadyCheck(MembershipReplica replica) : IHealthChec
         ];
         if (engine.IsReader) findings = [.. findings, HealthFindings.ReaderHasState(engine.WaitsForState), HealthFindings.ReaderIsFresh(status.StateAge)];
         var figures = FiguresOf(status).Concat(FiguresOf(tolerance)).ToDictionary();
-        figures["thread_pool_delay_ms"] = (long)ThreadPoolWatch.Shared.Delay.TotalMilliseconds;
+        figures["thread_pool_delay_ms"] = (long)ThreadPoolMonitor.Shared.Delay.TotalMilliseconds;
         if (window is { } kept) figures["audit_window_s"] = (long)kept.TotalSeconds;
         if (status.HeldStateVersion is { } held) figures["held_version"] = held;
         if (status.StateAge is { } age) figures["age_ms"] = (long)age.TotalMilliseconds;

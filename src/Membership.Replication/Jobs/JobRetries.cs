@@ -23,7 +23,7 @@ internal sealed class JobRetries(string name, ReplicaMeter meter, TimeProvider t
     public KeyValuePair<string, object?> Tag { get; } = new(MembershipTelemetry.JobTag, name);
 
     /// <summary>Finds calls that neither succeed nor fail.</summary>
-    public JobWatch Watch { get; } = new(name, time, logger);
+    public JobMonitor Watch { get; } = new(name, time, logger);
 
     /// <summary>The message of the last exception; null while the work does not fail.</summary>
     public string? Problem => _failure is { } failure && time.GetElapsedTime(failure.At) < PauseMax + HealthyAfter ? failure.Message : null;

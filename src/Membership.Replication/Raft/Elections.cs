@@ -63,7 +63,7 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
                 }
                 catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException or LogFailedException)
                 {
-                    // The replica is stopping. LogWatch reports a failed log.
+                    // The replica is stopping. LogMonitor reports a failed log.
                 }
                 finally
                 {

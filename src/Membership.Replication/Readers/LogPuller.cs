@@ -103,7 +103,7 @@ internal sealed class LogPuller(
         }
         catch (LogFailedException e)
         {
-            throw new ReplicaFaultException(LogWatch.FaultOf(e));
+            throw new ReplicaFaultException(LogMonitor.FaultOf(e));
         }
         catch (UnsupportedFormatException e)
         {

@@ -71,7 +71,7 @@ internal sealed class LeadershipLoop(
             }
             catch (Exception e) when (e is not UnreachableException)
             {
-                // After any failure, the loop waits for the next leadership. LogWatch reports a failed log.
+                // After any failure, the loop waits for the next leadership. LogMonitor reports a failed log.
                 if (stop.IsCancellationRequested) return;
                 if (e is not (OperationCanceledException or NotLeaderException or QuorumUnreachableException))
                     logger.EntryFailed(e);

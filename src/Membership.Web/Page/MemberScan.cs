@@ -39,7 +39,7 @@ internal sealed class MemberScan(MembershipState state, NetworkId network)
         var isLive = network.IsBackbone ? tables.HasNode(node) : tables.TryGetMember(network, node, _heir, out member);
         if (!isLive) return null;
 
-        if (!tables.Ends.Nodes.TryGetValue(node, out var nodeEnd)) nodeEnd = NodeEnd.None;
+        if (!tables.Ends.Nodes.TryGetValue(node, out var nodeEnd)) nodeEnd = StoredNodeExpiry.None;
         var expiresAt = ClusterClock.DateOf(state.Header, Math.Min(nodeEnd.Fixed, tables.Ends.OwnEndOf(network, node)));
         return new(node, member.Role, member.Tags, tables.IsSuspended(network, node), expiresAt, nodeEnd.LifetimeS);
     }

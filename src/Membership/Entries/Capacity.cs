@@ -31,13 +31,13 @@ internal readonly record struct Capacity(Code Code, Exemption Exemption = Exempt
     {
         if (!SessionLimits.HasRoomInShare(c, slot.Key, slot.Session, header.Settled)) return new(Code.TooManyUnsettled);
         if (SessionLimits.MakeRoom(c, header, mutation, slot) is var code and not Code.Ok) return new(code);
-        return StateRoom.Check(c, header, mutation, slot);
+        return StateBudget.Check(c, header, mutation, slot);
     }
 
     private static Capacity CheckKey(MutationContext c, in ProposalHeader header, Mutation? mutation, in OutcomeSlot slot)
     {
         if (IdempotencyKeys.MakeRoom(c, slot.Key) is var code and not Code.Ok) return new(code);
-        return StateRoom.Check(c, header, mutation, slot);
+        return StateBudget.Check(c, header, mutation, slot);
     }
 
     private static Capacity CheckSignature(MutationContext c, in ProposalHeader header, Mutation? mutation, in OutcomeSlot slot)

@@ -76,7 +76,7 @@ internal static class IdempotencyKeys
     {
         if (!state.Tables.KeyedByUse.TryGetFirst(out var oldest)) return null;
         var (limits, age) = (state.Limits, AgeOf(state, oldest.Value));
-        var isCrowded = state.Tables.KeyedWeight > StateRoom.KeysKept(state);
+        var isCrowded = state.Tables.KeyedWeight > StateBudget.KeysKept(state);
         if (state.StateVersion <= 8) return Version8IdempotencyKeys.HasExpired(limits, age, isCrowded) ? oldest.Value : null;
         if (age > limits.IdempotencyKeyTtlMs) return oldest.Value;
         return isCrowded && age > AgeMin(limits) ? FindSurplus(state) : null;
@@ -85,7 +85,7 @@ internal static class IdempotencyKeys
     // Among nodes and tokens, the callers with the most keys lose theirs first. A caller with no more than an equal part loses none.
     private static SessionKey? FindSurplus(Draft state)
     {
-        var (kept, ofAdmins) = (StateRoom.KeysKept(state), AmountOf(state, Admins));
+        var (kept, ofAdmins) = (StateBudget.KeysKept(state), AmountOf(state, Admins));
         if (ofAdmins > kept && FindSpare(state, Admins.Caller) is { } own) return own;
         if (state.Tables.KeyedWeight - ofAdmins <= kept) return null;
 

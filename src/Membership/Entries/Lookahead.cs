@@ -61,7 +61,7 @@ internal sealed class Lookahead(Draft state)
         if (count < KeysMin) return;
         FetchNodes(keys[..count]);
         if (state.Tables.Networks.Count >= NetworksMin) FetchNetworks(keys[..count]);
-        Span<JoinKey> joins = stackalloc JoinKey[Prefetch.KeysMax];
+        Span<JoinOrderKey> joins = stackalloc JoinOrderKey[Prefetch.KeysMax];
         state.Tables.Members.GetMany(keys[..count], joins);
         state.Tables.MembersByJoin.PrefetchMany(joins[..count]);
     }
@@ -69,7 +69,7 @@ internal sealed class Lookahead(Draft state)
     // A membership is in two indexes by the fixed expiry of its node.
     private void FetchEnds(ReadOnlySpan<NodeNetworkKey> keys, ReadOnlySpan<NodeId> nodes)
     {
-        Span<NodeEnd> ends = stackalloc NodeEnd[keys.Length];
+        Span<StoredNodeExpiry> ends = stackalloc StoredNodeExpiry[keys.Length];
         state.Tables.Ends.Nodes.GetMany(nodes, ends);
         if (state.Tables.Ends.MembersByEnd.Count < MembersMin) return;
         Span<TimeKey> byEnd = stackalloc TimeKey[keys.Length];

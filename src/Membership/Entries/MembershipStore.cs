@@ -159,9 +159,9 @@ public sealed class MembershipStore
         StartFrom(state);
     }
 
-    /// <inheritdoc cref="OutcomeRoom.IsUnderPressure"/>
+    /// <inheritdoc cref="DeduplicationBudget.IsUnderPressure"/>
     internal bool AreOutcomesUnderPressure(Actor caller) =>
-        OutcomeRoom.MayBeUnderPressure(Volatile.Read(ref _current)) && Read(caller, OutcomeRoom.IsUnderPressure);
+        DeduplicationBudget.MayBeUnderPressure(Volatile.Read(ref _current)) && Read(caller, DeduplicationBudget.IsUnderPressure);
 
     private static void RequireKnown(string what, uint version, Limits limits)
     {

@@ -27,7 +27,7 @@ internal sealed class Sweep(MutationContext c) : IIdSubstitution
     /// <summary>True while expired nodes or memberships wait for their removal.</summary>
     public bool IsBehind => Ends.First <= Ends.FixedNow;
 
-    private ref readonly EndTables Ends => ref c.State.Tables.Ends;
+    private ref readonly ExpiryTables Ends => ref c.State.Tables.Ends;
 
     /// <summary>Removes up to <paramref name="max"/> expired join keys, and as many expired join requests.</summary>
     public bool RemoveKeysAndRequests(int max)

@@ -54,7 +54,7 @@ internal static class UsedSignatures
     /// <summary>Checks the room for a new signature. An existing session makes room by forgetting earlier seconds, also in a full state.</summary>
     public static Code CheckRoom(MutationContext c, in ProposalHeader header, Session? session)
     {
-        if (session is null) return OutcomeRoom.Has(c.State, KeyOf(header.Actor)) ? Code.Ok : Code.Overloaded;
+        if (session is null) return DeduplicationBudget.Has(c.State, KeyOf(header.Actor)) ? Code.Ok : Code.Overloaded;
         return CountForgotten(c, header, session) is null ? Code.TooManySessions : Code.Ok;
     }
 
@@ -86,7 +86,7 @@ internal static class UsedSignatures
     {
         var all = session.Signatures;
         var max = c.Limits.OutcomesMax;
-        if (!OutcomeRoom.Has(c.State, KeyOf(header.Actor))) max = Math.Min(max, Math.Max(KeptMin, all.Length / 2));
+        if (!DeduplicationBudget.Has(c.State, KeyOf(header.Actor))) max = Math.Min(max, Math.Max(KeptMin, all.Length / 2));
         var expiredBefore = (c.Now - c.Limits.FreshnessBehindMs) / 1000;
         var count = 0;
         while (count < all.Length)

@@ -16,5 +16,5 @@ internal static class Version10Capacity
 
     /// <summary>Once the reserve is used up, an outcome can only take the place of another.</summary>
     public static Code CheckOutcomeInFullState(in ProposalHeader header, Mutation? mutation, Session? session) =>
-        StateRoom.ReplacesOutcome(header, mutation, session) ? Code.Ok : Code.Overloaded;
+        StateBudget.ReplacesOutcome(header, mutation, session) ? Code.Ok : Code.Overloaded;
 }

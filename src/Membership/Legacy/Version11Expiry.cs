@@ -7,12 +7,12 @@ namespace Membership.Legacy;
 /// <remarks>In state version 11, nothing that the member gives may outlast it. Later versions restrict only a <see cref="Guest"/>.</remarks>
 internal static class Version11Expiry
 {
-    /// <summary>Returns the imposed end of a member; <see cref="EndTables.Never"/> when it has none, and for node 0.</summary>
+    /// <summary>Returns the imposed end of a member; <see cref="ExpiryTables.Never"/> when it has none, and for node 0.</summary>
     public static long Of(MutationContext c, NetworkId network, NodeId node)
     {
         // A lease can include a grace period, which any renewal takes back.
         var end = c.State.EndOfNode(node);
-        var lease = end.LifetimeMaxS == 0 ? EndTables.Never : Math.Min(end.Renewed, c.State.EndIn(end.LifetimeS * 1000L));
+        var lease = end.LifetimeMaxS == 0 ? ExpiryTables.Never : Math.Min(end.Renewed, c.State.EndIn(end.LifetimeS * 1000L));
         return Math.Min(lease, DateOf(c, network, node));
     }
 
@@ -33,6 +33,6 @@ internal static class Version11Expiry
     /// <remarks>The member knows these secrets, and they do not expire with it.</remarks>
     public static void RevokeTokens(MutationContext c, NetworkId id, NodeId node)
     {
-        if (Of(c, id, node) != EndTables.Never) MemberTokens.Revoke(c, id, node);
+        if (Of(c, id, node) != ExpiryTables.Never) MemberTokens.Revoke(c, id, node);
     }
 }

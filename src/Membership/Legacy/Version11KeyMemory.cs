@@ -16,11 +16,11 @@ internal static class Version11KeyMemory
         {
             if (used.Name != name) continue;
             if (c.StateVersion <= 10) return Removed;
-            if (key.HasAdmittedNobody) return EndTables.Never;
+            if (key.HasAdmittedNobody) return ExpiryTables.Never;
             return key.Enrols ? Removed : used.End;
         }
 
-        return PairsOf(c, pair).Min(held => c.State.Tables.Joins.RemovedPairs.TryGetValue(new(name, held), out var removed) ? removed.End : EndTables.Never);
+        return PairsOf(c, pair).Min(held => c.State.Tables.Joins.RemovedPairs.TryGetValue(new(name, held), out var removed) ? removed.End : ExpiryTables.Never);
     }
 
     /// <summary>Records that a member has joined or enrolled with a key.</summary>
@@ -58,7 +58,7 @@ internal static class Version11KeyMemory
         : [pair];
 
     private static long EndAfter(MutationContext c, JoinKeyName name, NodeId id, long date) =>
-        !c.State.TryGetJoinKey(name, out var key) || key.HasAdmittedNobody ? EndTables.Never
+        !c.State.TryGetJoinKey(name, out var key) || key.HasAdmittedNobody ? ExpiryTables.Never
         : c.Actor.Kind != ActorKind.System && !c.Actor.Is(id) ? Removed
         : date;
 

@@ -10,12 +10,12 @@ internal static class Version11Succession
         ? FindLasting(t, network, t.AdminsByJoin) ?? FindLasting(t, network, t.MembersByJoin) ?? default
         : Version8Succession.Find(t, network);
 
-    private static NodeId? FindLasting(in Tables t, NetworkId network, in OrderedMap<JoinKey, NodeId> candidates)
+    private static NodeId? FindLasting(in Tables t, NetworkId network, in OrderedMap<JoinOrderKey, NodeId> candidates)
     {
         var (from, to) = Ranges.ByJoin(network);
         foreach (var (_, node) in candidates.Between(from, to))
         {
-            if (t.Ends.EndOf(network, node) == EndTables.Never) return node;
+            if (t.Ends.EndOf(network, node) == ExpiryTables.Never) return node;
         }
 
         return null;

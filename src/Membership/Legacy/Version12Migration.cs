@@ -50,7 +50,7 @@ internal static class Version12Migration
     private static void MigratePair(Draft state, KeyAndPair old, RemovedPair removed)
     {
         var key = state.GetJoinKey(old.Key);
-        var used = new UsedJoinKey(old.Key, key.Enrols, EndTables.Never);
+        var used = new UsedJoinKey(old.Key, key.Enrols, ExpiryTables.Never);
         var node = state.TryGetKeyHolder(old.Pair, out var holder) ? state.GetNode(holder.Node) : null;
         if (node is not null && state.IsMember(old.Key.Network, holder.Node))
         {
@@ -71,8 +71,8 @@ internal static class Version12Migration
 
     private static Removal WithEnd(Removal removal, long end) => end switch
     {
-        RemovedPair.AtOnce => removal with { Cause = RemovalCause.Removed, MemberEnd = EndTables.Never },
-        EndTables.Never => removal,
+        RemovedPair.AtOnce => removal with { Cause = RemovalCause.Removed, MemberEnd = ExpiryTables.Never },
+        ExpiryTables.Never => removal,
         _ => removal with { Cause = RemovalCause.Expired, MemberEnd = end },
     };
 }

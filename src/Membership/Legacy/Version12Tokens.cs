@@ -9,7 +9,7 @@ internal static class Version12Tokens
     public static bool EndWithDeparture(MutationContext c, NetworkId network, NodeId node)
     {
         if (c.State.Tables.HaveTokensExpired(network, node) || c.State.Tables.IsSuspended(network, node)) return true;
-        if (Guest.EndOf(c, network, node) == EndTables.Never) return false;
-        return Guest.EndOfActor(c, network) != EndTables.Never;
+        if (Guest.EndOf(c, network, node) == ExpiryTables.Never) return false;
+        return Guest.EndOfActor(c, network) != ExpiryTables.Never;
     }
 }

@@ -11,10 +11,10 @@ internal static class Version9Migration
         var (offset, grace) = (state.Now - state.Header.RunningTime, state.Header.RenewalWait);
         foreach (var (node, end) in state.Tables.Ends.CopyNodes())
         {
-            var renewed = EndTables.Move(end.Renewed, end.Renewed > state.Header.RunningTime ? offset + grace : offset);
-            state.PutNodeEnd(node, new(EndTables.Move(end.Fixed, offset), end.LifetimeS, renewed) { LifetimeMaxS = end.LifetimeS });
+            var renewed = ExpiryTables.Move(end.Renewed, end.Renewed > state.Header.RunningTime ? offset + grace : offset);
+            state.PutNodeEnd(node, new(ExpiryTables.Move(end.Fixed, offset), end.LifetimeS, renewed) { LifetimeMaxS = end.LifetimeS });
         }
 
-        foreach (var ((node, network), end) in state.Tables.Ends.CopyMembers()) state.PutMemberEnd(network, node, new(EndTables.Move(end.Time, offset)));
+        foreach (var ((node, network), end) in state.Tables.Ends.CopyMembers()) state.PutMemberEnd(network, node, new(ExpiryTables.Move(end.Time, offset)));
     }
 }

@@ -105,7 +105,7 @@ public sealed record CreateJoinKey(NetworkId Network, uint KeyId, TokenVerifier 
         if (IsFull(c)) return Code.TooManyJoinKeys;
         if (HasStaleProof(c)) return Code.KeyInUse;
 
-        var end = left == 0 ? EndTables.Never : Math.Min(c.Now + left, FieldReader.TimeMax);
+        var end = left == 0 ? ExpiryTables.Never : Math.Min(c.Now + left, FieldReader.TimeMax);
         ImmutableArray<string> tags = [.. Tags.Distinct(StringComparer.Ordinal)];
         var key = new JoinKeyRow(Verifier, Label, c.Actor.Node, c.Now, c.Revision, end, Uses, Used: 0, tags, MemberLifetimeS);
         var setter = c.Actor.Kind == ActorKind.NetworkAdmin ? network.AdminToken!.Value.Setter : default;

@@ -93,7 +93,7 @@ public sealed record EnrolNode(PublicKey PublicKey, NetworkId Network, uint KeyI
         id = c.Results.Node;
         if (code != Code.Ok) return code;
         if (lifetimeS > 0) SetNodeEphemeral.Set(c, id, lifetimeS, maxS: lifetimeS, c.Recorded(new(SetterKind.JoinKey)));
-        var ofRemoval = Removals.Find(c.State, KeyName, PublicKey)?.NodeEnd ?? EndTables.Never;
+        var ofRemoval = Removals.Find(c.State, KeyName, PublicKey)?.NodeEnd ?? ExpiryTables.Never;
         SetNodeExpiry.Set(c, id, Math.Min(ofRemoval, KeptExpiries.Find(c.State, NetworkId.Backbone, PublicKey).End));
         return Code.Ok;
     }

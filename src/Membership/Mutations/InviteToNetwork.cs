@@ -51,7 +51,7 @@ public sealed record InviteToNetwork(NetworkId Network, NodeId Inviter, NodeId T
         if (c.State.Tables.IsSuspended(Network, Inviter)) return Code.Suspended;
 
         // The invites of a guest must end with it, so its token invites only in its name.
-        var isOfGuest = byToken && Guest.EndOfActor(c, Network) != EndTables.Never;
+        var isOfGuest = byToken && Guest.EndOfActor(c, Network) != ExpiryTables.Never;
         if (isOfGuest && Inviter != Guest.SponsorOfActor(c)) return Guest.Refuse(c, Network);
         if (!c.State.IsRegistered(Target)) return Code.NodeNotFound;
         if (c.State.IsMember(Network, Target)) return Code.AlreadyMember;

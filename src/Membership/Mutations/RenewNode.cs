@@ -42,7 +42,7 @@ public sealed record RenewNode(NodeId Node) : Mutation
     }
 
     /// <summary>Stores the ends of a node, with a lifetime that begins now.</summary>
-    internal static void Renew(MutationContext c, NodeId node, NodeEnd end)
+    internal static void Renew(MutationContext c, NodeId node, StoredNodeExpiry end)
     {
         end = end with { Renewed = c.State.EndIn(end.LifetimeS * 1000L) };
         c.Results = new() { Node = node, ExpiresAt = c.State.DateOf(end.Earlier) };

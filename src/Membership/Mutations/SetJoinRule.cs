@@ -52,7 +52,7 @@ public sealed record SetJoinRule(NetworkId Network, JoinRule JoinRule, TokenVeri
         var hasToken = Token is not null || network.JoinRule == JoinRule.Token;
         if (JoinRules.Check(c, JoinRule, hasToken, network.Enterprise) is var rule and not Code.Ok) return rule;
         var opens = JoinRule == JoinRule.Open ? network.JoinRule != JoinRule.Open : JoinRule == JoinRule.Token && Token is not null;
-        if (opens && Guest.EndOf(c, Network, Guest.SponsorOfActor(c)) != EndTables.Never) return Guest.Refuse(c, Network);
+        if (opens && Guest.EndOf(c, Network, Guest.SponsorOfActor(c)) != ExpiryTables.Never) return Guest.Refuse(c, Network);
 
         var joinToken = JoinRule != JoinRule.Token ? null
             : Token is { } given ? MemberTokens.New(c, network, given)

@@ -52,14 +52,14 @@ public sealed record SetMemberExpiry(NetworkId Network, NodeId Target, Expiry Ex
         if (end > old && end > Guest.EndOfActor(c, Network)) return Guest.Refuse(c, Network);
 
         c.Results = new() { ExpiresAt = c.State.DateOf(end) };
-        var isByMember = ends.AreDates && c.Actor.Is(Target) && ends.ImposedEndOf(Network, Target) == EndTables.Never;
+        var isByMember = ends.AreDates && c.Actor.Is(Target) && ends.ImposedEndOf(Network, Target) == ExpiryTables.Never;
         Set(c, Network, Target, new(end, isByMember), c.ActorAsSetter);
         KeptExpiries.Forget(c.State, Network, Target);
         return Code.Ok;
     }
 
     /// <summary>Sets, moves or removes the expiry of a member.</summary>
-    internal static void Set(MutationContext c, NetworkId network, NodeId id, MemberEnd end, Setter setter)
+    internal static void Set(MutationContext c, NetworkId network, NodeId id, StoredMemberExpiry end, Setter setter)
     {
         var old = c.State.Tables.Ends.OwnEndOf(network, id);
         c.State.PutMemberEnd(network, id, end);

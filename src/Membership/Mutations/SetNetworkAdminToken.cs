@@ -43,7 +43,7 @@ public sealed record SetNetworkAdminToken(NetworkId Network, TokenVerifier? Toke
     {
         if (RoleGate.Owner(c, Network, Node, out var network) is var gate and not Code.Ok) return gate;
 
-        if (Token is not null && Guest.EndOfActor(c, Network) != EndTables.Never) return Guest.Refuse(c, Network);
+        if (Token is not null && Guest.EndOfActor(c, Network) != ExpiryTables.Never) return Guest.Refuse(c, Network);
         if (Token is null && network.AdminToken is null) return Code.Ok;
         c.State.ChangeNetwork(network with { AdminToken = Token is { } token ? MemberTokens.New(c, network, token) : null });
         c.Emit(new NetworkAdminTokenChanged(Network));

@@ -99,7 +99,7 @@ internal static class PeerStream
     /// <remarks>It may omit leases. Only a log entry expires a lease, and that entry wakes the stream.</remarks>
     public static long? NextExpiry(this PeerView view, long after)
     {
-        var (ends, next) = (view.State.Tables.Ends, EndTables.Never);
+        var (ends, next) = (view.State.Tables.Ends, ExpiryTables.Never);
         foreach (var network in ends.AreDates ? view.Networks : [])
         {
             foreach (var (key, _) in ends.MembersByNetwork.Between(new(network, after + 1, default), new(network, next, default)))
@@ -109,7 +109,7 @@ internal static class PeerStream
             }
         }
 
-        return next == EndTables.Never ? null : next;
+        return next == ExpiryTables.Never ? null : next;
     }
 
     // A caller can make up a cursor. It must not learn who left before it joined.

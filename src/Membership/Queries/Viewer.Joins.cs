@@ -73,7 +73,7 @@ public sealed partial class Viewer
                where _state.Tables.IsLive(network, key, _state.ClusterTime)
                orderby key.Revision
                select new JoinKeyAnswer(
-                   held.Key.Id, key.Label, key.Creator.IsNobody ? null : key.Creator, key.CreatedAt, key.End == EndTables.Never ? null : key.End, key.UsesMax,
+                   held.Key.Id, key.Label, key.Creator.IsNobody ? null : key.Creator, key.CreatedAt, key.End == ExpiryTables.Never ? null : key.End, key.UsesMax,
                    key.Used, key.Tags, key.MemberLifetimeS)
                {
                    Enrols = key.Enrols,
@@ -101,7 +101,7 @@ public sealed partial class Viewer
 
     private RemovalAnswer Describe(PublicKey pair, Removal removal)
     {
-        var refusing = removal.Keys.Where(used => removal.RefusesFrom(used) != EndTables.Never && IsLive(used.Name)).Select(static used => used.Name.Id);
+        var refusing = removal.Keys.Where(used => removal.RefusesFrom(used) != ExpiryTables.Never && IsLive(used.Name)).Select(static used => used.Name.Id);
         return new(pair, removal.Node.IsNobody ? null : removal.Node, removal.CauseAt(_state.ClusterTime), removal.At == 0 ? null : removal.At, [.. refusing])
         {
             RefusedFrom = removal.End > _state.ClusterTime ? DateOf(removal.End) : null,

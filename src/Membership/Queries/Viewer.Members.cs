@@ -101,7 +101,7 @@ public sealed partial class Viewer
     {
         var node = _state.Tables.Nodes.Get(address.Node);
         var end = DateOf(_state.Tables.Ends.EndOf(address.Network, address.Node));
-        var isTemporary = _state.Tables.Ends.OwnEndOf(address.Network, address.Node) != EndTables.Never;
+        var isTemporary = _state.Tables.Ends.OwnEndOf(address.Network, address.Node) != ExpiryTables.Never;
         return new(address, member.Role, member.Tags, node.TaskExec, member.JoinedAt)
         {
             ExpiresAt = end,

@@ -42,7 +42,7 @@ internal static class ClusterClock
     public static long NowOfEnds(in StateHeader c) => c.StateVersion >= StateVersions.Dates ? c.Time : c.RunningTime;
 
     /// <summary>Converts a stored expiry to cluster time; null for none.</summary>
-    public static long? DateOf(in StateHeader c, long end) => end == EndTables.Never ? null : EndTables.Move(end, c.Time - NowOfEnds(c));
+    public static long? DateOf(in StateHeader c, long end) => end == ExpiryTables.Never ? null : ExpiryTables.Move(end, c.Time - NowOfEnds(c));
 
     /// <summary>Sets cluster time back to the leader's clock.</summary>
     public static void SetBack(Draft state, long leaderTime)

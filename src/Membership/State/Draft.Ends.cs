@@ -8,16 +8,16 @@ internal sealed partial class Draft
     // The sweep orders the memberships of one millisecond by network, so it must index all leases of that millisecond in one entry.
     private long DeferredPerMsMax => 2L * _limits.ExpiredMax;
 
-    /// <summary>Returns the expiry that is this number of ms ahead; <see cref="EndTables.Never"/> for 0.</summary>
-    public long EndIn(long ms) => ms == 0 ? EndTables.Never : EndTables.Move(ClusterClock.NowOfEnds(Header), ms);
+    /// <summary>Returns the expiry that is this number of ms ahead; <see cref="ExpiryTables.Never"/> for 0.</summary>
+    public long EndIn(long ms) => ms == 0 ? ExpiryTables.Never : ExpiryTables.Move(ClusterClock.NowOfEnds(Header), ms);
 
     /// <summary>Returns an end in Unix seconds of cluster time; 0 for no end.</summary>
     public uint DateOf(long end) => (uint)Math.Min((ClusterClock.DateOf(Header, end) ?? 0) / 1000, uint.MaxValue);
 
-    public NodeEnd EndOfNode(NodeId node) => Tables.Ends.Nodes.TryGetValue(node, out var end) ? end : NodeEnd.None;
+    public StoredNodeExpiry EndOfNode(NodeId node) => Tables.Ends.Nodes.TryGetValue(node, out var end) ? end : StoredNodeExpiry.None;
 
     /// <summary>Sets the expiries of a node. Unless only a deferred lease moves, this takes a step for each of its memberships.</summary>
-    public void PutNodeEnd(NodeId node, NodeEnd end)
+    public void PutNodeEnd(NodeId node, StoredNodeExpiry end)
     {
         var (from, to) = ExchangeEnd(node, end);
         MoveEnds(node, from, to);
@@ -42,7 +42,7 @@ internal sealed partial class Draft
     }
 
     /// <summary>Sets the expiries of many nodes. If that would move many memberships, their indexes are rebuilt instead.</summary>
-    public void PutNodeEnds(List<KeyValuePair<NodeId, NodeEnd>> ends)
+    public void PutNodeEnds(List<KeyValuePair<NodeId, StoredNodeExpiry>> ends)
     {
         var indexed = ends.Count(one => !Tables.Ends.IsDeferred(one.Key, EndOfNode(one.Key)));
         if (indexed <= Tables.Ends.ExpiringMembers / MembershipsIndexedForOneNode)
@@ -56,55 +56,55 @@ internal sealed partial class Draft
     }
 
     /// <summary>Sets the end that a membership has of its own.</summary>
-    public void PutMemberEnd(NetworkId network, NodeId node, MemberEnd end)
+    public void PutMemberEnd(NetworkId network, NodeId node, StoredMemberExpiry end)
     {
         ref var ends = ref Tables.Ends;
         var key = new NodeNetworkKey(node, network);
         if (ends.Members.TryGetValue(key, out var old)) Subtract(_hasher.Hash(key, old));
-        else if (end.Time == EndTables.Never) return;
-        else old = new(EndTables.Never);
+        else if (end.Time == ExpiryTables.Never) return;
+        else old = new(ExpiryTables.Never);
 
-        if (end.Time != EndTables.Never) Add(_hasher.Hash(key, end));
-        ends.Members = end.Time == EndTables.Never ? ends.Members.Remove(key, _mark) : ends.Members.Set(key, end, _mark);
+        if (end.Time != ExpiryTables.Never) Add(_hasher.Hash(key, end));
+        ends.Members = end.Time == ExpiryTables.Never ? ends.Members.Remove(key, _mark) : ends.Members.Set(key, end, _mark);
         var ofNode = ends.IndexedEndOf(node);
         MoveEnd(network, node, Math.Min(old.Time, ofNode), Math.Min(end.Time, ofNode));
     }
 
     // Returns the old and the new indexed expiry. The caller updates the indexes of the node's memberships.
-    private (long From, long To) ExchangeEnd(NodeId node, NodeEnd end)
+    private (long From, long To) ExchangeEnd(NodeId node, StoredNodeExpiry end)
     {
         ref var ends = ref Tables.Ends;
         var old = EndOfNode(node);
         if (old == end) return default;
-        var (from, to, wasDeferred) = (EndTables.Never, EndTables.Never, ends.IsDeferred(node, old));
-        if (old != NodeEnd.None)
+        var (from, to, wasDeferred) = (ExpiryTables.Never, ExpiryTables.Never, ends.IsDeferred(node, old));
+        if (old != StoredNodeExpiry.None)
         {
             Subtract(_hasher.Hash(node, old));
             from = UnindexNode(node, old);
         }
 
-        if (end != NodeEnd.None)
+        if (end != StoredNodeExpiry.None)
         {
             Add(_hasher.Hash(node, end));
             ends.NoneBefore = Math.Min(ends.NoneBefore, end.Earlier);
             to = IndexNode(node, end, CanDefer(end) && (wasDeferred || Tables.Members.HasAtLeast(node, 1)));
         }
 
-        ends.Nodes = end == NodeEnd.None ? ends.Nodes.Remove(node, _mark) : ends.Nodes.Set(node, end, _mark);
+        ends.Nodes = end == StoredNodeExpiry.None ? ends.Nodes.Remove(node, _mark) : ends.Nodes.Set(node, end, _mark);
         return (from, to);
     }
 
-    private bool CanDefer(in NodeEnd end) =>
+    private bool CanDefer(in StoredNodeExpiry end) =>
         end.Renewed < end.Fixed && Tables.Ends.Deferred.CountBetween(TimeKey.After(end.Renewed - 1), TimeKey.After(end.Renewed)) < DeferredPerMsMax;
 
-    private long IndexNode(NodeId node, in NodeEnd end, bool isDeferred)
+    private long IndexNode(NodeId node, in StoredNodeExpiry end, bool isDeferred)
     {
         ref var index = ref isDeferred ? ref Tables.Ends.Deferred : ref Tables.Ends.NodesByEnd;
         index = index.Set(end.KeyOf(node), default, _mark);
         return end.IndexedAs(isDeferred);
     }
 
-    private long UnindexNode(NodeId node, in NodeEnd end)
+    private long UnindexNode(NodeId node, in StoredNodeExpiry end)
     {
         var isDeferred = Tables.Ends.IsDeferred(node, end);
         ref var index = ref isDeferred ? ref Tables.Ends.Deferred : ref Tables.Ends.NodesByEnd;
@@ -117,16 +117,16 @@ internal sealed partial class Draft
     {
         var end = EndOfNode(node);
         if (!Tables.Ends.IsDeferred(node, end) && CanDefer(end)) SetDeferred(node, isDeferred: true);
-        MoveEnd(network, node, EndTables.Never, Tables.Ends.IndexedEndOf(node, end));
+        MoveEnd(network, node, ExpiryTables.Never, Tables.Ends.IndexedEndOf(node, end));
     }
 
     // Call this after the member is removed.
     private void RemoveEndOf(NetworkId network, NodeId node)
     {
         if (Tables.Ends.ExpiringMembers == 0) return;
-        PutMemberEnd(network, node, new(EndTables.Never));
+        PutMemberEnd(network, node, new(ExpiryTables.Never));
         var end = EndOfNode(node);
-        MoveEnd(network, node, Tables.Ends.IndexedEndOf(node, end), EndTables.Never);
+        MoveEnd(network, node, Tables.Ends.IndexedEndOf(node, end), ExpiryTables.Never);
 
         // Otherwise the sweep could pass any number of deferred leases in its search for the next expired membership.
         if (Tables.Ends.IsDeferred(node, end) && !Tables.Members.HasAtLeast(node, 1)) SetDeferred(node, isDeferred: false);
@@ -150,15 +150,15 @@ internal sealed partial class Draft
     {
         if (from == to) return;
         ref var ends = ref Tables.Ends;
-        if (from == EndTables.WithLease) ends.CountLeased(network, -1, _mark);
-        if (to == EndTables.WithLease) ends.CountLeased(network, 1, _mark);
-        if (from < EndTables.WithLease)
+        if (from == ExpiryTables.WithLease) ends.CountLeased(network, -1, _mark);
+        if (to == ExpiryTables.WithLease) ends.CountLeased(network, 1, _mark);
+        if (from < ExpiryTables.WithLease)
         {
             ends.MembersByEnd = ends.MembersByEnd.Remove(new(from, network, node.Value), _mark);
             ends.MembersByNetwork = ends.MembersByNetwork.Remove(new(network, from, node), _mark);
         }
 
-        if (to >= EndTables.WithLease) return;
+        if (to >= ExpiryTables.WithLease) return;
         ends.NoneBefore = Math.Min(ends.NoneBefore, to);
         ends.MembersByEnd = ends.MembersByEnd.Set(new(to, network, node.Value), default, _mark);
         ends.MembersByNetwork = ends.MembersByNetwork.Set(new(network, to, node), default, _mark);

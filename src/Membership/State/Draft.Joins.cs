@@ -12,7 +12,7 @@ internal sealed partial class Draft
     {
         ref var joins = ref Tables.Joins;
         if (TryGetJoinKey(name, out var old)) Subtract(_hasher.Hash(name, old));
-        else if (key.End != EndTables.Never) joins.KeysByEnd = joins.KeysByEnd.Set(new(key.End, name.Network, name.Id), default, _mark);
+        else if (key.End != ExpiryTables.Never) joins.KeysByEnd = joins.KeysByEnd.Set(new(key.End, name.Network, name.Id), default, _mark);
         Add(_hasher.Hash(name, key));
         joins.Keys = joins.Keys.Set(name, key, _mark);
     }
@@ -65,7 +65,7 @@ internal sealed partial class Draft
     /// <summary>Stores an expiry if a caller has set it and it is in the future. At the limit, the network drops its earliest one.</summary>
     public void KeepExpiry(in PairAndNetwork key, KeptExpiry expiry)
     {
-        if (expiry.End == EndTables.Never || expiry.End <= Now || expiry.Setter.YieldsToKey) return;
+        if (expiry.End == ExpiryTables.Never || expiry.End <= Now || expiry.Setter.YieldsToKey) return;
         PutKeptExpiry(key, expiry);
         var range = KeptExpiryKey.RangeOf(key.Network);
         if (Tables.Joins.KeptExpiriesByEnd.CountBetween(range.From, range.To) <= Limits.RemovedKeyPairsMax) return;
@@ -95,7 +95,7 @@ internal sealed partial class Draft
     public void PutRemovedPair(KeyAndPair pair, RemovedPair removed)
     {
         RemoveRemovedPair(pair);
-        if (removed.End == EndTables.Never) return;
+        if (removed.End == ExpiryTables.Never) return;
         Add(_hasher.Hash(pair, removed));
         Tables.Joins.RemovedPairs = Tables.Joins.RemovedPairs.Set(pair, removed, _mark);
     }

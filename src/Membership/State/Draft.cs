@@ -288,7 +288,7 @@ internal sealed partial class Draft
         RemoveValuesOf(id);
         RemoveRenewalOf(id);
         TrySetSuspension(new(id, NetworkId.Backbone), isSuspended: false);
-        PutNodeEnd(id, NodeEnd.None);
+        PutNodeEnd(id, StoredNodeExpiry.None);
         Subtract(_hasher.Hash(id, node));
         Tables.Nodes = Tables.Nodes.Remove(id, _mark);
         Tables.KeyHolders = Tables.KeyHolders.Remove(node.PublicKey, _mark);

@@ -39,5 +39,5 @@ internal readonly record struct ExpiryHold(long LeftMs, ulong Revision, long Swe
             || (t.Joins.RequestsByAge.TryGetFirst(out var request) && request.Key.Time < liveSince));
 
     private static bool HasExpiries(in Tables t) =>
-        t.Ends.First != EndTables.Never || !t.Invites.IsEmpty || !t.Joins.KeysByEnd.IsEmpty || !t.Joins.Requests.IsEmpty;
+        t.Ends.First != ExpiryTables.Never || !t.Invites.IsEmpty || !t.Joins.KeysByEnd.IsEmpty || !t.Joins.Requests.IsEmpty;
 }

@@ -9,7 +9,7 @@ public static partial class Invariants
             foreach (var (node, end) in _t.Ends.Nodes)
             {
                 Require(_t.Nodes.ContainsKey(node), $"I14: an end belongs to node {node}, which is not registered");
-                Require(end.LifetimeS == 0 == (end.Renewed == EndTables.Never), $"I14: node {node} has a lifetime without a renewal, or the reverse");
+                Require(end.LifetimeS == 0 == (end.Renewed == ExpiryTables.Never), $"I14: node {node} has a lifetime without a renewal, or the reverse");
             }
 
             foreach (var ((node, network), _) in _t.Ends.Members)

@@ -59,7 +59,7 @@ internal readonly record struct RemovedPair(long End, ulong Revision)
 /// <param name="Creator">The member that created the key; node 0 when a token did.</param>
 /// <param name="CreatedAt">The time of creation.</param>
 /// <param name="Revision">The revision of creation.</param>
-/// <param name="End">The first time at which the key is invalid; <see cref="EndTables.Never"/> for none.</param>
+/// <param name="End">The first time at which the key is invalid; <see cref="ExpiryTables.Never"/> for none.</param>
 /// <param name="UsesMax">The number of nodes that the key admits; 0 for any number.</param>
 /// <param name="Used">The number of nodes that the key has admitted.</param>
 /// <param name="Tags">The tags of the new members.</param>

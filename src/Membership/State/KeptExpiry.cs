@@ -5,7 +5,7 @@ namespace Membership.State;
 /// <param name="Setter">The caller that set it.</param>
 internal readonly record struct KeptExpiry(long End, Setter Setter)
 {
-    public static KeptExpiry None => new(EndTables.Never, default);
+    public static KeptExpiry None => new(ExpiryTables.Never, default);
 
     /// <summary>Returns the record for a node's fixed expiry, which only registry admins can set.</summary>
     public static KeptExpiry OfNode(long end) => new(end, new(SetterKind.Admin));

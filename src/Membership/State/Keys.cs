@@ -25,12 +25,12 @@ internal readonly record struct MemberKey(NetworkId Network, NodeId Node) : ICom
 /// Orders members by network, then by the revision at which they joined. The fields are packed to save memory, because one map has a key for every member.
 /// </summary>
 [StructLayout(LayoutKind.Sequential, Pack = sizeof(ushort))]
-internal readonly record struct JoinKey(NetworkId Network, ulong JoinRevision) : IComparable<JoinKey>
+internal readonly record struct JoinOrderKey(NetworkId Network, ulong JoinRevision) : IComparable<JoinOrderKey>
 {
     // Compares without branches, because the processor would mispredict them about half of the time. The difference of the networks outweighs that of the
     // revisions. A native program has no profile that would tell it to inline the method.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public int CompareTo(JoinKey other) => 4 * (Network.Value - other.Network.Value)
+    public int CompareTo(JoinOrderKey other) => 4 * (Network.Value - other.Network.Value)
         + (JoinRevision > other.JoinRevision ? 1 : 0) - (JoinRevision < other.JoinRevision ? 1 : 0);
 }
 
@@ -48,7 +48,7 @@ internal readonly record struct NodeNetworkKey : IComparable<NodeNetworkKey>
 
     public void Deconstruct(out NodeId node, out NetworkId network) => (node, network) = (Node, Network);
 
-    // Returns the sign of the difference, which cannot overflow. Compares without branches, as JoinKey does.
+    // Returns the sign of the difference, which cannot overflow. Compares without branches, as JoinOrderKey does.
     public int CompareTo(NodeNetworkKey other)
     {
         var difference = _packed - other._packed;
@@ -167,7 +167,7 @@ internal static class Ranges
     public static (MemberKey From, MemberKey To) Members(NetworkId network) =>
         (new(network, default), new(network, new(uint.MaxValue)));
 
-    public static (JoinKey From, JoinKey To) ByJoin(NetworkId network) =>
+    public static (JoinOrderKey From, JoinOrderKey To) ByJoin(NetworkId network) =>
         (new(network, 0), new(network, ulong.MaxValue));
 
     public static (PreAssignmentKey From, PreAssignmentKey To) PreAssignments(NetworkId network) =>

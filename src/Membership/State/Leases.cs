@@ -32,10 +32,10 @@ internal static class Leases
             : state.Header.RenewalWait;
 
     /// <summary>Adds the rest of the grace period to a renewed lease, because <see cref="EndGraceIfRenewed"/> will subtract it from all leases.</summary>
-    public static NodeEnd RenewInGrace(Draft state, NodeEnd end)
+    public static StoredNodeExpiry RenewInGrace(Draft state, StoredNodeExpiry end)
     {
         state.Tables.Ends.IsRenewedInGrace = true;
-        return end with { Renewed = EndTables.Move(end.Renewed, state.Header.RenewalWait) };
+        return end with { Renewed = ExpiryTables.Move(end.Renewed, state.Header.RenewalWait) };
     }
 
     /// <summary>Ends the grace period after a successful renewal, which shows that the cluster accepts renewals again.</summary>
@@ -51,11 +51,11 @@ internal static class Leases
     public static void Postpone(Draft state, long ms, long after)
     {
         if (ms == 0 || state.IsPreview) return;
-        List<KeyValuePair<NodeId, NodeEnd>> moved = [];
+        List<KeyValuePair<NodeId, StoredNodeExpiry>> moved = [];
         foreach (var (node, end) in state.Tables.Ends.CopyNodes())
         {
             if (end.Renewed <= after) continue;
-            var later = end with { Renewed = EndTables.Move(end.Renewed, ms) };
+            var later = end with { Renewed = ExpiryTables.Move(end.Renewed, ms) };
             if (later != end) moved.Add(new(node, later));
         }
 

@@ -49,7 +49,7 @@ internal static class LiveRecords
     {
         if (setter.IsNobody || !t.Ends.IsExpired(network, setter) || !t.Members.Contains(network, setter)) return false;
         if (t.IsSuspended(network, setter)) return true;
-        return t.Ends.ImposedEndOf(network, setter) != EndTables.Never || (t.Ends.Nodes.TryGetValue(setter, out var end) && end.Fixed <= t.Ends.FixedNow);
+        return t.Ends.ImposedEndOf(network, setter) != ExpiryTables.Never || (t.Ends.Nodes.TryGetValue(setter, out var end) && end.Fixed <= t.Ends.FixedNow);
     }
 
     /// <summary>Counts the expired members of live networks in the indexes.</summary>
@@ -66,8 +66,8 @@ internal static class LiveRecords
         var (first, now) = (t.Ends.First, ClusterClock.NowOfEnds(header));
         if (header.Hold.IsActive) return Math.Clamp(t.Ends.FirstAfter(header.Hold.SweptUntil) - now, 0, header.Hold.LeftMs);
 
-        var left = first == EndTables.Never ? first : first <= now ? 0 : first - now + (t.Ends.AreDates ? 0 : header.RenewalWait);
+        var left = first == ExpiryTables.Never ? first : first <= now ? 0 : first - now + (t.Ends.AreDates ? 0 : header.RenewalWait);
         if (t.Joins.KeysByEnd.TryGetFirst(out var key)) left = Math.Clamp(key.Key.Time - header.Time, 0, left);
-        return left == EndTables.Never ? null : left;
+        return left == ExpiryTables.Never ? null : left;
     }
 }

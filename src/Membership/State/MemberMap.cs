@@ -31,7 +31,7 @@ internal readonly struct MemberMap
     /// Receives the position of each member in the join order of its network. For a node that is not a member, this is the position it would get by
     /// joining now.
     /// </param>
-    public void GetMany(ReadOnlySpan<NodeNetworkKey> keys, Span<JoinKey> joins)
+    public void GetMany(ReadOnlySpan<NodeNetworkKey> keys, Span<JoinOrderKey> joins)
     {
         Span<Row> rows = stackalloc Row[Prefetch.KeysMax];
         _rows.GetMany(keys, rows);
@@ -85,12 +85,12 @@ internal readonly struct MemberMap
     }
 
     /// <summary>Returns the nodes of all members by network, then by the revision of their join.</summary>
-    public OrderedMap<JoinKey, NodeId> OrderByJoin(EditMark mark)
+    public OrderedMap<JoinOrderKey, NodeId> OrderByJoin(EditMark mark)
     {
-        var entries = new NodeEntries<JoinKey, NodeId>.Entry[Count];
+        var entries = new NodeEntries<JoinOrderKey, NodeId>.Entry[Count];
         var count = 0;
         foreach (var (key, row) in _rows) entries[count++] = new(new(key.Network, row.JoinRevision), key.Node);
-        return OrderedMap<JoinKey, NodeId>.Of(entries, mark);
+        return OrderedMap<JoinOrderKey, NodeId>.Of(entries, mark);
     }
 
     /// <summary>Adds or replaces a member. The caller must know whether the member had details before.</summary>

@@ -5,7 +5,7 @@ namespace Membership.State;
 
 internal static partial class RecordFormat
 {
-    public static void Write(ref FieldWriter w, NodeId node, in NodeEnd end)
+    public static void Write(ref FieldWriter w, NodeId node, in StoredNodeExpiry end)
     {
         w.WriteArrayHeader(end.LifetimeMaxS == 0 ? 4 : 5);
         w.Write(node);
@@ -15,13 +15,13 @@ internal static partial class RecordFormat
         if (end.LifetimeMaxS != 0) w.Write(end.LifetimeMaxS);
     }
 
-    public static (NodeId Node, NodeEnd End) ReadNodeEnd(ref FieldReader r)
+    public static (NodeId Node, StoredNodeExpiry End) ReadNodeEnd(ref FieldReader r)
     {
         var isImposed = r.ReadArrayHeaderOfOneMore(4);
         return (r.ReadNodeId(), new(ReadEnd(ref r), r.ReadUInt32(), ReadEnd(ref r)) { LifetimeMaxS = isImposed ? r.ReadUInt32() : 0 });
     }
 
-    public static void Write(ref FieldWriter w, NodeNetworkKey key, in MemberEnd end)
+    public static void Write(ref FieldWriter w, NodeNetworkKey key, in StoredMemberExpiry end)
     {
         w.WriteArrayHeader(end.IsByMember ? 4 : 3);
         w.Write(key.Node);
@@ -30,7 +30,7 @@ internal static partial class RecordFormat
         if (end.IsByMember) w.Write(true);
     }
 
-    public static (NodeId Node, NetworkId Network, MemberEnd End) ReadMemberEnd(ref FieldReader r)
+    public static (NodeId Node, NetworkId Network, StoredMemberExpiry End) ReadMemberEnd(ref FieldReader r)
     {
         var hasFlag = r.ReadArrayHeaderOfOneMore(3);
         return (r.ReadNodeId(), r.ReadNetworkId(), new(r.ReadTime(), hasFlag && r.ReadBoolean()));
@@ -177,7 +177,7 @@ internal static partial class RecordFormat
         for (var left = r.ReadArrayHeader(int.MaxValue); left > 0; left--)
         {
             var isShort = r.ReadArrayHeader(4) switch { 2 => true, 4 => false, _ => throw new FormatViolationException("wrong number of fields") };
-            keys.Add(new(new(r.ReadNetworkId(), r.ReadUInt32()), isShort || r.ReadBoolean(), isShort ? EndTables.Never : ReadEnd(ref r)));
+            keys.Add(new(new(r.ReadNetworkId(), r.ReadUInt32()), isShort || r.ReadBoolean(), isShort ? ExpiryTables.Never : ReadEnd(ref r)));
         }
 
         return keys.DrainToImmutable();
@@ -185,9 +185,9 @@ internal static partial class RecordFormat
 
     private static void WriteEnd(ref FieldWriter w, long end)
     {
-        if (end == EndTables.Never) w.WriteNil();
+        if (end == ExpiryTables.Never) w.WriteNil();
         else w.Write(end);
     }
 
-    private static long ReadEnd(ref FieldReader r) => r.TryReadNil() ? EndTables.Never : r.ReadTime();
+    private static long ReadEnd(ref FieldReader r) => r.TryReadNil() ? ExpiryTables.Never : r.ReadTime();
 }

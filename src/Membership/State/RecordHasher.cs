@@ -127,14 +127,14 @@ internal sealed class RecordHasher
         return new(End(ref writer), RecordBytes.Of(row));
     }
 
-    public RecordMeasure Hash(NodeId node, in NodeEnd end)
+    public RecordMeasure Hash(NodeId node, in StoredNodeExpiry end)
     {
         var writer = Begin(RecordKind.NodeEnd);
         RecordFormat.Write(ref writer, node, end);
         return new(End(ref writer), 2 * RecordBytes.Expiry);
     }
 
-    public RecordMeasure Hash(NodeNetworkKey key, in MemberEnd end)
+    public RecordMeasure Hash(NodeNetworkKey key, in StoredMemberExpiry end)
     {
         var writer = Begin(RecordKind.MemberEnd);
         RecordFormat.Write(ref writer, key, end);

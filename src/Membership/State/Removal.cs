@@ -15,13 +15,13 @@ namespace Membership.State;
 internal sealed record Removal(RemovalCause Cause, NodeId Node, long At, ulong Revision, ImmutableArray<UsedJoinKey> Keys)
 {
     /// <summary>The imposed expiry that the membership had.</summary>
-    public long MemberEnd { get; init; } = EndTables.Never;
+    public long MemberEnd { get; init; } = ExpiryTables.Never;
 
     /// <summary>The setter of <see cref="MemberEnd"/>.</summary>
     public Setter MemberEndSetter { get; init; }
 
     /// <summary>The fixed expiry that the node had when it ended.</summary>
-    public long NodeEnd { get; init; } = EndTables.Never;
+    public long NodeEnd { get; init; } = ExpiryTables.Never;
 
     /// <summary>True when another caller has removed the machine.</summary>
     public bool IsByCaller => Cause >= RemovalCause.Kicked;
@@ -33,7 +33,7 @@ internal sealed record Removal(RemovalCause Cause, NodeId Node, long At, ulong R
     public RemovalGroup Group => this switch
     {
         { IsByCaller: true } => RemovalGroup.ByCaller,
-        { Cause: RemovalCause.None, End: EndTables.Never } => RemovalGroup.OnlyKeys,
+        { Cause: RemovalCause.None, End: ExpiryTables.Never } => RemovalGroup.OnlyKeys,
         _ => RemovalGroup.Other,
     };
 

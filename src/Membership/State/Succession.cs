@@ -29,7 +29,7 @@ internal static class Succession
     }
 
     /// <summary>Returns the first candidate that is neither expired nor suspended.</summary>
-    public static NodeId? FindLive(in Tables t, NetworkId network, in OrderedMap<JoinKey, NodeId> candidates)
+    public static NodeId? FindLive(in Tables t, NetworkId network, in OrderedMap<JoinOrderKey, NodeId> candidates)
     {
         var (from, to) = Ranges.ByJoin(network);
         foreach (var (_, node) in candidates.Between(from, to))
@@ -57,16 +57,16 @@ internal static class Succession
     }
 
     // Returns the first candidate that never expires, or else the first one that is not a guest.
-    private static NodeId? FindNonGuest(in Tables t, NetworkId network, in OrderedMap<JoinKey, NodeId> candidates)
+    private static NodeId? FindNonGuest(in Tables t, NetworkId network, in OrderedMap<JoinOrderKey, NodeId> candidates)
     {
         var (from, to) = Ranges.ByJoin(network);
         var hasLasting = HasLasting(t, network);
         NodeId? first = null;
         foreach (var (_, node) in candidates.Between(from, to))
         {
-            if (t.Ends.IsExpired(network, node) || t.Ends.ImposedEndOf(network, node) != EndTables.Never) continue;
+            if (t.Ends.IsExpired(network, node) || t.Ends.ImposedEndOf(network, node) != ExpiryTables.Never) continue;
             if (t.IsSuspended(network, node)) continue;
-            if (!hasLasting || t.Ends.EndOf(network, node) == EndTables.Never) return node;
+            if (!hasLasting || t.Ends.EndOf(network, node) == ExpiryTables.Never) return node;
             first ??= node;
         }
 

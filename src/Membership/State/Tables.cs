@@ -37,7 +37,7 @@ internal struct Tables
 
     public ValueTables Values;
 
-    public EndTables Ends;
+    public ExpiryTables Ends;
 
     public JoinTables Joins;
 
@@ -54,8 +54,8 @@ internal struct Tables
     // The fields below are the derived indexes.
     public OrderedMap<TextKey, NetworkId> NetworkNames;
     public OrderedMap<NetworkId, NodeId> Owners;
-    public OrderedMap<JoinKey, NodeId> MembersByJoin;
-    public OrderedMap<JoinKey, NodeId> AdminsByJoin;
+    public OrderedMap<JoinOrderKey, NodeId> MembersByJoin;
+    public OrderedMap<JoinOrderKey, NodeId> AdminsByJoin;
 
     /// <summary>Deleted networks that still have members. The id of such a network can be assigned again after these members are removed.</summary>
     public OrderedMap<NetworkId, Present> DeletedWithMembers;

@@ -25,7 +25,7 @@ internal static class UsedKeys
     {
         if (!enrols && !state.TryGetJoinKey(name, out _)) return;
         var node = state.GetNode(id);
-        var kept = node.UsedJoinKeys.RemoveAll(IsReplaced).Add(new(name, enrols, EndTables.Never) { IsApplied = isApplied });
+        var kept = node.UsedJoinKeys.RemoveAll(IsReplaced).Add(new(name, enrols, ExpiryTables.Never) { IsApplied = isApplied });
         var oldest = kept.Where(used => used.Name.Network == name.Network && !used.Enrols).SkipLast(PlainKeysMax);
         state.PutNode(id, node with { UsedJoinKeys = kept.RemoveRange(oldest) });
 

@@ -15,7 +15,7 @@ public sealed class CertificateWatchTests
     [Fact]
     public async Task A_renewal_an_error_and_an_approaching_expiry_are_each_logged_once()
     {
-        var watch = new CertificateWatch(TimeProvider.System, _log);
+        var watch = new CertificateMonitor(TimeProvider.System, _log);
         watch.Add(() => _state);
         await LookAsync(watch);
         Assert.Empty(_log.Lines);
@@ -38,7 +38,7 @@ public sealed class CertificateWatchTests
     [Fact]
     public void The_most_urgent_certificate_comes_first_and_all_are_measured()
     {
-        var watch = new CertificateWatch(TimeProvider.System, _log);
+        var watch = new CertificateMonitor(TimeProvider.System, _log);
         Assert.Null(watch.First);
         watch.Add(() => _state);
         watch.Add(() => State(daysLeft: 5));
@@ -49,7 +49,7 @@ public sealed class CertificateWatchTests
     private static CertificateState State(int daysLeft) => new(CertificateState.Clients, "a.pem", new(), new(Now.AddDays(-300), Now.AddDays(daysLeft)), null);
 
     // The watch checks the certificates once before it waits.
-    private static async Task LookAsync(CertificateWatch watch)
+    private static async Task LookAsync(CertificateMonitor watch)
     {
         using var stopped = new CancellationTokenSource();
         var running = watch.RunAsync(stopped.Token);

@@ -54,7 +54,7 @@ public sealed class OrderedMapManyKeysTests(ITestOutputHelper output) : SeededPr
     [SeededProperty(500)]
     public void Keys_of_expiries_are_ordered_by_their_parts(ushort networkA, ushort networkB, uint a, uint b, long early, long late)
     {
-        long[] times = [early, late, EndTables.Never];
+        long[] times = [early, late, ExpiryTables.Never];
         foreach (var (timeA, timeB) in times.SelectMany(one => times.Select(other => (one, other))))
         {
             foreach (var (other, id) in new[] { (networkA, b), (networkB, ~b), (networkB, a) })
@@ -72,8 +72,8 @@ public sealed class OrderedMapManyKeysTests(ITestOutputHelper output) : SeededPr
     {
         foreach (ulong scale in new[] { 1UL, 0x1_0000_0001UL })
         {
-            JoinKey left = new(new(networkA), a * scale);
-            JoinKey right = new(new(networkB), b * scale);
+            JoinOrderKey left = new(new(networkA), a * scale);
+            JoinOrderKey right = new(new(networkB), b * scale);
             Assert.Equal(Math.Sign((networkA, a * scale).CompareTo((networkB, b * scale))), Math.Sign(left.CompareTo(right)));
         }
 
@@ -90,9 +90,9 @@ public sealed class OrderedMapManyKeysTests(ITestOutputHelper output) : SeededPr
     {
         foreach (ushort network in new ushort[] { 0, 1, ushort.MaxValue })
         {
-            Assert.Equal(a.CompareTo(b), Math.Sign(new JoinKey(new(network), a).CompareTo(new(new(network), b))));
-            Assert.True(new JoinKey(default, a).CompareTo(new(new(1), b)) < 0);
-            Assert.True(new JoinKey(new(ushort.MaxValue), a).CompareTo(new(new(ushort.MaxValue - 1), b)) > 0);
+            Assert.Equal(a.CompareTo(b), Math.Sign(new JoinOrderKey(new(network), a).CompareTo(new(new(network), b))));
+            Assert.True(new JoinOrderKey(default, a).CompareTo(new(new(1), b)) < 0);
+            Assert.True(new JoinOrderKey(new(ushort.MaxValue), a).CompareTo(new(new(ushort.MaxValue - 1), b)) > 0);
         }
     }
 

@@ -188,7 +188,7 @@ public sealed class InvalidStateTests
         d.PutKeyedOutcome(new(ActorKind.Admin, 0, default, (ulong)client), new(default, d.SessionNow, lastUse));
 
     private static void PutRemoval(Draft d, NetworkId network, NetworkId ofKey) =>
-        d.PutRemoval(new(network, NodeOf(d, Invited).PublicKey), new(RemovalCause.Kicked, Invited, 1, 1, [new(new(ofKey, 1), true, EndTables.Never)]));
+        d.PutRemoval(new(network, NodeOf(d, Invited).PublicKey), new(RemovalCause.Kicked, Invited, 1, 1, [new(new(ofKey, 1), true, ExpiryTables.Never)]));
 
     private static void PutValue(Draft d, Scope scope, string name, int bytes = 1) => d.PutValue(new(scope, name), new(ValueKind.Bytes, new byte[bytes], 1));
 

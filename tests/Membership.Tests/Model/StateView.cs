@@ -30,7 +30,7 @@ internal static class StateView
             view.AddChange(model.UnchangedSince(new NetworkId(network.Id)));
             foreach (var (id, (made, creator, end, tags, used)) in network.Keys)
             {
-                var key = new JoinKeyRow(made.Verifier, made.Label, new(creator), 0, 0, end ?? EndTables.Never, made.Uses, used, [.. tags], made.MemberLifetimeS);
+                var key = new JoinKeyRow(made.Verifier, made.Label, new(creator), 0, 0, end ?? ExpiryTables.Never, made.Uses, used, [.. tags], made.MemberLifetimeS);
                 view.AddJoinKey(id, key with { Enrols = made.Enrols, NodeLifetimeS = made.NodeLifetimeS });
                 foreach (var (pair, removed) in network.Keys[id].RemovedPairs) view.Add(("removed pair", pair, removed.End, removed.Revision));
             }
@@ -39,7 +39,7 @@ internal static class StateView
             foreach (var (node, time) in network.Requests) view.Add(("request", node, time));
             foreach (var member in network.Members)
             {
-                view.AddMember(member.Node, member.Role, member.JoinedAt, member.Tags, member.End ?? EndTables.Never);
+                view.AddMember(member.Node, member.Role, member.JoinedAt, member.Tags, member.End ?? ExpiryTables.Never);
                 view.Add(("set by", member.TagsSetter, member.ExpirySetter, member.ImposedEnd, member.IsSuspended));
                 view.AddChange(model.UnchangedSince(Scope.Of(new(network.Id), new(member.Node))));
             }
@@ -48,9 +48,9 @@ internal static class StateView
         foreach (var node in model.Nodes.OrderBy(node => node.Id))
         {
             view.AddNode(node.Id, node.Key, node.KeyVersion, node.ExternalId, node.TaskExec, node.RegisteredAt, node.FormerKeys);
-            foreach (var used in node.UsedKeys) view.Add(new UsedJoinKey(new(new(used.Network), used.Id), used.Enrols, used.End ?? EndTables.Never));
+            foreach (var used in node.UsedKeys) view.Add(new UsedJoinKey(new(new(used.Network), used.Id), used.Enrols, used.End ?? ExpiryTables.Never));
             view.Add((node.LifetimeSetter, node.IsSuspended));
-            view.Add(new NodeEnd(node.FixedEnd ?? EndTables.Never, node.LifetimeS, node.RenewedEnd ?? EndTables.Never) { LifetimeMaxS = node.LifetimeMaxS });
+            view.Add(new StoredNodeExpiry(node.FixedEnd ?? ExpiryTables.Never, node.LifetimeS, node.RenewedEnd ?? ExpiryTables.Never) { LifetimeMaxS = node.LifetimeMaxS });
             view.AddChange(model.UnchangedSince(new NodeId(node.Id)));
         }
 
@@ -97,7 +97,7 @@ internal static class StateView
             view.AddNode(id.Value, node.PublicKey, node.KeyVersion, node.ExternalId, node.TaskExec, node.RegisteredAt, former);
             foreach (var used in node.UsedJoinKeys) view.Add(used);
             view.Add((node.LifetimeSetter, t.IsSuspended(id)));
-            view.Add(t.Ends.Nodes.TryGetValue(id, out var end) ? end : NodeEnd.None);
+            view.Add(t.Ends.Nodes.TryGetValue(id, out var end) ? end : StoredNodeExpiry.None);
             view.AddChange(Math.Max(node.ChangedAt, header.ChangesKnownSince));
         }
 
@@ -174,7 +174,7 @@ internal static class StateView
             NodeEnd = EndOrNull(removal.NodeEnd),
         };
 
-    private static long? EndOrNull(long end) => end == EndTables.Never ? null : end;
+    private static long? EndOrNull(long end) => end == ExpiryTables.Never ? null : end;
 
     private static List<TValue> Values<TKey, TValue>(in OrderedMap<TKey, TValue> map)
         where TKey : IComparable<TKey>

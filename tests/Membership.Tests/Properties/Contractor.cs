@@ -15,7 +15,7 @@ internal sealed class Contractor(uint version)
     private const string Returned = "the machine returns with the admin's date";
     private const string Shortened = "a key gives less time than the admin did";
     private const string TokensDue = "the expiry of a guest with tokens passes";
-    private const long Never = EndTables.Never;
+    private const long Never = ExpiryTables.Never;
     private const int KeyCount = 12;
 
     private static readonly NetworkId Net = new(1);

@@ -106,7 +106,7 @@ internal sealed class MachineWithKeys(MachineWithKeys.Setting setting)
         if (isNew && isApplied)
         {
             Assert.True(isSpent, "A key has taken effect without a use.");
-            Assert.Equal(new(key.Tag, key.LifetimeS == 0 ? EndTables.Never : _local.Clock + (key.LifetimeS * 1000L), key.LeaseS), Present);
+            Assert.Equal(new(key.Tag, key.LifetimeS == 0 ? ExpiryTables.Never : _local.Clock + (key.LifetimeS * 1000L), key.LeaseS), Present);
         }
 
         if (isNew && !isApplied) Assert.True(isManager || hasOther || (_isAdjusted && !HasFormerRules), "A new key is not applied to an ordinary member.");

@@ -112,7 +112,7 @@ public sealed class RoomProperties(ITestOutputHelper output) : HistoryProperties
             + (t.FreedIds.Count * RecordBytes.FreedId) + (t.FormerKeys.Count * RecordBytes.FormerKey) + (t.Invites.Count * RecordBytes.Invite)
             + (t.Joins.Requests.Count * RecordBytes.JoinRequest) + (((2 * t.Ends.Nodes.Count) + t.Ends.Members.Count) * RecordBytes.Expiry);
         foreach (var ((node, network), member) in t.Members)
-            bytes += RecordBytes.Of(member) + (t.Ends.EndOf(network, node) == EndTables.Never ? 0 : RecordBytes.ExpiringMember);
+            bytes += RecordBytes.Of(member) + (t.Ends.EndOf(network, node) == ExpiryTables.Never ? 0 : RecordBytes.ExpiringMember);
         foreach (var (pool, _) in t.Values.Pools) bytes += RecordBytes.Of(pool);
         return bytes;
     }

@@ -90,7 +90,7 @@ public sealed class DeferredLeaseTests
     private static MembershipState IndexAll(MembershipState state)
     {
         var draft = new Draft(state);
-        draft.IndexLeases(after: -1, EndTables.WithLease, long.MaxValue);
+        draft.IndexLeases(after: -1, ExpiryTables.WithLease, long.MaxValue);
         return draft.Publish(state.AppliedIndex, state.AppliedTerm);
     }
 

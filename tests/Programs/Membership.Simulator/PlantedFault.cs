@@ -67,7 +67,7 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         ["TimeoutSchedules"] =
         [
             new("the timeouts ignore failed elections", Raft + "StretchRule.cs", "|| Stretch >= Max", "|| ON ..."),
-            new("the timeouts ignore won pre-votes", Raft + "StretchWatch.cs", "cluster.SinceWonPreVote <= progress.Patience", "(!ON && ...)"),
+            new("the timeouts ignore won pre-votes", Raft + "StretchMonitor.cs", "cluster.SinceWonPreVote <= progress.Patience", "(!ON && ...)"),
             new("a starting voter counts as an answer", Raft + "PeerExchange.cs", "report.Status.IsClosed", "!ON && ..."),
         ],
         ["DiskSchedules"] =
@@ -75,10 +75,10 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
             new("a replica never leads again after a fault", Raft + "ElectionEligibility.cs", "~(int)reason", "ON ? -1 : ..."),
             new("a blocked voter grants pre-votes", Raft + "Package/ReplicaCluster.Voting.cs", "_log.Flushes.Writing < RequestTimeout", "ON || ..."),
             new(
-                "a blocked replica leads", "Membership.Replication/Maintenance/SlowDiskWatch.cs", "if (refusing.IsCompleted)",
+                "a blocked replica leads", "Membership.Replication/Maintenance/SlowDiskMonitor.cs", "if (refusing.IsCompleted)",
                 "if (!ON && refusing.IsCompleted)"),
-            new("the timeouts ignore slow disks", Raft + "StretchWatch.cs", "_rule.LookAtDisks(", "if (!ON) ..."),
-            new("an idle disk is not measured again", Raft + "StretchWatch.cs", "log.Flushes.IsOutdated", "!ON && ..."),
+            new("the timeouts ignore slow disks", Raft + "StretchMonitor.cs", "_rule.LookAtDisks(", "if (!ON) ..."),
+            new("an idle disk is not measured again", Raft + "StretchMonitor.cs", "log.Flushes.IsOutdated", "!ON && ..."),
             new(
                 "measuring the disk erases the vote", Log + "DurableLog.Committing.cs", "static vote => vote,",
                 "static vote => ON ? new(vote.Term, null) : vote,"),
@@ -118,7 +118,7 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
                 "(ON ? problems.CountBy(problem => problem[0]).Select(kind => kind.Value).DefaultIfEmpty().Max() : problems.Count) <="),
             new("a follower counts without answering Raft requests", Raft + "Progress.cs", "voter.Silence > cluster.LongestTimeout", "!ON && ..."),
             new("a leader ignores the reports of its followers", Raft + "Progress.cs", "return IsStalled(caller) ?", "return !ON && IsStalled(caller) ?"),
-            new("a leader with a much slower disk stays", Raft + "StretchWatch.cs", "_rule.NeededFor(own) > cluster.Stretch", "!ON && ..."),
+            new("a leader with a much slower disk stays", Raft + "StretchMonitor.cs", "_rule.NeededFor(own) > cluster.Stretch", "!ON && ..."),
             new("a round waits for a silent voter", Raft + "Package/Voter.cs", "cluster.Members.Contains(this)", "!ON && ..."),
             new(
                 "only whole calls count as calls", Raft + "Progress.cs", "caller.TicksWithoutBytes * Period",
@@ -135,7 +135,7 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
             new(
                 "a closed connection counts as a silent voter", "Membership.Replication/Transport/Raft/RaftClient.cs", "? 1 : RepeatsMax",
                 "... * (ON ? 0 : 1)"),
-            new("two slow flushes end a leadership", Raft + "StretchWatch.cs", "log.Flushes.Sustained", "ON ? log.Flushes.Usual : ..."),
+            new("two slow flushes end a leadership", Raft + "StretchMonitor.cs", "log.Flushes.Sustained", "ON ? log.Flushes.Usual : ..."),
         ],
         ["ModelSchedules"] =
         [
@@ -177,13 +177,13 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         [
             new(
                 "rule: an outage moves a date", "Membership/State/Leases.cs", "later = end with { Renewed",
-                "later = end with { Fixed = EndTables.Move(end.Fixed, ON ? ms : 0), Renewed"),
+                "later = end with { Fixed = ExpiryTables.Move(end.Fixed, ON ? ms : 0), Renewed"),
             new("rule: a held owner fails a condition", Rules + "ConditionRules.cs", "changedAt is not null) changedAt =", "!ON && ..."),
         ],
         ["ImposedExpiryProperties"] =
         [
             new(
-                "rule: a member lifts its expiry", "Membership/Mutations/SetMemberExpiry.cs", "ends.ImposedEndOf(Network, Target) == EndTables.Never",
+                "rule: a member lifts its expiry", "Membership/Mutations/SetMemberExpiry.cs", "ends.ImposedEndOf(Network, Target) == ExpiryTables.Never",
                 "(ON || ...)"),
         ],
         ["AccessEndsProperties"] =
@@ -194,7 +194,7 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         [
             new(
                 "rule: the expiry of a node makes a guest", Rules + "Guest.cs", "c.State.Tables.Ends.ImposedEndOf(network, node)",
-                "Math.Min(ON ? c.State.EndOfNode(node).Fixed : EndTables.Never, ...)"),
+                "Math.Min(ON ? c.State.EndOfNode(node).Fixed : ExpiryTables.Never, ...)"),
             new("rule: tokens outlast the expiry of a node", "Membership/State/LiveRecords.cs", "end.Fixed <= t.Ends.FixedNow", "!ON && ..."),
         ],
         ["SetterProperties"] =
@@ -242,7 +242,7 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         ["RoomProperties"] =
         [
             new(
-                "rule: a full state refuses a kick", "Membership/Entries/StateRoom.cs", "NeedOf(c.State, mutation)",
+                "rule: a full state refuses a kick", "Membership/Entries/StateBudget.cs", "NeedOf(c.State, mutation)",
                 "ON && mutation is KickMember ? CapacityNeed.Growth : ..."),
         ],
     };

@@ -51,7 +51,7 @@ internal static class Admission
     /// <summary>Gives a new member the expiry of its sponsor, if that is a guest. The results show this expiry.</summary>
     public static void Inherit(MutationContext c, NetworkId network, NodeId id, NodeId sponsor)
     {
-        var expiresAt = Limit(c, network, id, sponsor, EndTables.Never);
+        var expiresAt = Limit(c, network, id, sponsor, ExpiryTables.Never);
         if (c.StateVersion >= StateVersions.Guests) c.Results = c.Results with { ExpiresAt = expiresAt };
     }
 
@@ -66,7 +66,7 @@ internal static class Admission
             c.State.PutMember(network, id, member with { ExpirySetter = c.Recorded(new(SetterKind.Node, sponsor)) });
         }
 
-        if (end == EndTables.Never) return 0;
+        if (end == ExpiryTables.Never) return 0;
         c.State.PutMemberEnd(network, id, new(end));
         c.Emit(new MemberExpirySet(network, id, c.State.DateOf(end)));
         if (c.StateVersion == 11) Version11Expiry.RevokeTokens(c, network, id);

@@ -7,12 +7,12 @@ namespace Membership.Mutations;
 /// <remarks>Source: reference/admission.md, guests. A token or a join key acts for its <em>sponsor</em>, the member that has set it.</remarks>
 internal static class Guest
 {
-    /// <summary>Returns the expiry of a guest; <see cref="EndTables.Never"/> for any other node.</summary>
+    /// <summary>Returns the expiry of a guest; <see cref="ExpiryTables.Never"/> for any other node.</summary>
     public static long EndOf(MutationContext c, NetworkId network, NodeId node)
     {
         if (c.StateVersion >= StateVersions.Guests) return c.State.Tables.Ends.ImposedEndOf(network, node);
         if (c.StateVersion == 11) return Version11Expiry.Of(c, network, node);
-        return EndTables.Never;
+        return ExpiryTables.Never;
     }
 
     /// <summary>Returns the member for which the actor acts; node 0 for none.</summary>
@@ -21,7 +21,7 @@ internal static class Guest
             ? network.AdminToken?.Setter ?? default
             : c.Actor.Node;
 
-    /// <summary>Returns the expiry of the guest for which the actor acts; <see cref="EndTables.Never"/> when it acts for no guest.</summary>
+    /// <summary>Returns the expiry of the guest for which the actor acts; <see cref="ExpiryTables.Never"/> when it acts for no guest.</summary>
     public static long EndOfActor(MutationContext c, NetworkId network)
     {
         if (c.StateVersion is 9 or 10) return Version10Expiry.OfActor(c, network);

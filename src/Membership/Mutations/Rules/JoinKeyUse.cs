@@ -54,7 +54,7 @@ internal static class JoinKeyUse
         (long End, Setter Setter) earliest = (c.State.EndIn(key.MemberLifetimeS * 1000L), new(SetterKind.JoinKey));
         if (former is null) return earliest;
         if (former.MemberEnd < earliest.End) earliest = (former.MemberEnd, former.MemberEndSetter);
-        if (former.NodeEnd < earliest.End && c.State.EndOfNode(id).Fixed == EndTables.Never) earliest = (former.NodeEnd, new(SetterKind.Admin));
+        if (former.NodeEnd < earliest.End && c.State.EndOfNode(id).Fixed == ExpiryTables.Never) earliest = (former.NodeEnd, new(SetterKind.Admin));
         return earliest;
     }
 }

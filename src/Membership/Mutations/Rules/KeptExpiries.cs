@@ -16,7 +16,7 @@ internal static class KeptExpiries
         if (state.Tables.Joins.KeptExpiries.IsEmpty) return KeptExpiry.None;
         var node = state.GetNode(id);
         var ofMember = Find(state, network, node.PublicKey);
-        if (state.EndOfNode(id).Fixed != EndTables.Never) return ofMember;
+        if (state.EndOfNode(id).Fixed != ExpiryTables.Never) return ofMember;
         var ofNode = Find(state, NetworkId.Backbone, node.PublicKey);
         return ofNode.End < ofMember.End ? ofNode : ofMember;
     }
@@ -25,7 +25,7 @@ internal static class KeptExpiries
     public static void NoteDeparture(Draft state, NetworkId network, NodeId id, in Member member)
     {
         var end = state.Tables.Ends.ImposedEndOf(network, id);
-        if (end == EndTables.Never) return;
+        if (end == ExpiryTables.Never) return;
         var node = state.GetNode(id);
 
         // A new decision would have dropped the record. If it is still there, the member's date only derives from it, its former node or a guest's key.

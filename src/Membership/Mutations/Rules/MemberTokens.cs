@@ -18,7 +18,7 @@ internal static class MemberTokens
     /// <summary>Returns true when the tokens of a member end with its present departure.</summary>
     /// <remarks>After a guest has gone, nothing would revoke its tokens at its expiry. Paused tokens must not resume, either.</remarks>
     public static bool EndWithDeparture(MutationContext c, NetworkId network, NodeId node) =>
-        Guest.EndOf(c, network, node) != EndTables.Never || c.State.Tables.HaveTokensExpired(network, node) || c.State.Tables.IsSuspended(network, node);
+        Guest.EndOf(c, network, node) != ExpiryTables.Never || c.State.Tables.HaveTokensExpired(network, node) || c.State.Tables.IsSuspended(network, node);
 
     /// <summary>Revokes the tokens that a member has set, and the join keys that they have created.</summary>
     public static void Revoke(MutationContext c, NetworkId id, NodeId node)

@@ -41,7 +41,7 @@ internal static class Removals
         var end = c.State.Tables.Ends.ImposedEndOf(network, id);
         var isCutShort = end > c.Now && member.ExpirySetter.Kind == SetterKind.JoinKey && !c.Actor.Is(id);
         var expiry = !isCutShort ? new(end, member.ExpirySetter) : KeptExpiries.LimitOf(c.State, network, id);
-        if (expiry.End != EndTables.Never) removal = removal with { MemberEnd = expiry.End, MemberEndSetter = expiry.Setter };
+        if (expiry.End != ExpiryTables.Never) removal = removal with { MemberEnd = expiry.End, MemberEndSetter = expiry.Setter };
 
         var staysRegistered = ending == Ending.Membership && !c.State.Tables.Ends.IsExpired(id);
         if (!staysRegistered) removal = removal with { NodeEnd = c.State.EndOfNode(id).Fixed };
@@ -134,7 +134,7 @@ internal static class Removals
     }
 
     private static RemovalCause CauseByDates(Removal removal) =>
-        removal.MemberEnd == EndTables.Never && removal.NodeEnd == EndTables.Never ? RemovalCause.None : RemovalCause.Expired;
+        removal.MemberEnd == ExpiryTables.Never && removal.NodeEnd == ExpiryTables.Never ? RemovalCause.None : RemovalCause.Expired;
 
     private static bool IsByAnotherCaller(MutationContext c, NodeId id, Ending ending) =>
         ending != Ending.Cleanup && c.Actor.Kind != ActorKind.System && !c.Actor.Is(id);

@@ -25,10 +25,10 @@ internal sealed record Absence(KeyUse Use, Step Departure, NodeId Node)
     public ImposedExpiries Former => ImposedExpiries.Of(Departure.Before, Use.Network, Node);
 
     /// <summary>The expiry of the membership that still counts.</summary>
-    public long MemberExpiry => IsLifted || IsCutShort ? EndTables.Never : Former.OfMembership;
+    public long MemberExpiry => IsLifted || IsCutShort ? ExpiryTables.Never : Former.OfMembership;
 
     /// <summary>The fixed expiry that the node had at its end.</summary>
-    public long NodeExpiry => EndOfNode is { } end ? ImposedExpiries.OfNodeIn(end.Before, Node).Fixed : EndTables.Never;
+    public long NodeExpiry => EndOfNode is { } end ? ImposedExpiries.OfNodeIn(end.Before, Node).Fixed : ExpiryTables.Never;
 
     public bool HasExpired => Math.Min(MemberExpiry, NodeExpiry) <= Use.Step.After.ClusterTime;
 

@@ -20,9 +20,9 @@ internal sealed record Difference(Step Released, Step Newest, Fact Fact, object?
     /// <summary>True when the command has changed the fact only in the earlier release.</summary>
     public bool IsKept => Fact.Aspect != Aspect.Outcome && Equals(New, Facts.Of(Newest.Before).FirstOrDefault(pair => pair.Fact == Fact).Value);
 
-    public long OldExpiry => Old as long? ?? EndTables.Never;
+    public long OldExpiry => Old as long? ?? ExpiryTables.Never;
 
-    public long NewExpiry => New as long? ?? EndTables.Never;
+    public long NewExpiry => New as long? ?? ExpiryTables.Never;
 
     /// <summary>Compares the results of a command. A refusal by only one side is the only difference of its command.</summary>
     public static List<Difference> Between(Step released, Step newest)
@@ -39,7 +39,7 @@ internal sealed record Difference(Step Released, Step Newest, Fact Fact, object?
     }
 
     /// <summary>Returns the end of a lifetime that begins with the command.</summary>
-    public long EndIn(uint lifetimeS) => lifetimeS == 0 ? EndTables.Never : Newest.After.ClusterTime + (lifetimeS * 1000L);
+    public long EndIn(uint lifetimeS) => lifetimeS == 0 ? ExpiryTables.Never : Newest.After.ClusterTime + (lifetimeS * 1000L);
 
     public override string ToString()
     {

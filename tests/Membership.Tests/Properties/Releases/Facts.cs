@@ -6,7 +6,7 @@ namespace Membership.Tests.Properties.Releases;
 
 internal enum Aspect
 {
-    Outcome, Node, NodeExpiry, Lifetime, Network, JoinToken, AdminToken, Role, Tags, MemberExpiry, JoinKey, UsesLeft, Invite, JoinRequest, Values,
+    Outcome, Node, NodeExpiry, Lifetime, Network, JoinToken, AdminToken, Role, Tags, MemberExpiry, JoinOrderKey, UsesLeft, Invite, JoinRequest, Values,
     Suspension, Peer,
 }
 
@@ -37,7 +37,7 @@ internal static class Facts
 
     // Queries hide a fixed expiry behind a shorter lease. State version 8 stores it in running time.
     private static long? FixedExpiryOf(MembershipState state, NodeId node) =>
-        ImposedExpiries.OfNodeIn(state, node).Fixed is var end and not EndTables.Never ? end - state.Tables.Ends.Now + state.ClusterTime : null;
+        ImposedExpiries.OfNodeIn(state, node).Fixed is var end and not ExpiryTables.Never ? end - state.Tables.Ends.Now + state.ClusterTime : null;
 
     private static IEnumerable<(Fact, object?)> Of(MembershipState state, NetworkAnswer network)
     {

@@ -33,7 +33,7 @@ internal static class GuestDifferences
         ImposedExpiries.Of(step.Before, step.Proposals[0].Mutation.Subject.Network ?? default, Sponsors.OfRequest(step));
 
     /// <summary>Returns true when the request, which only one side has accepted, gives access that can last beyond a time.</summary>
-    public static bool GivesAccessBeyond(Difference d, long limit) => limit != EndTables.Never && d.Mutation switch
+    public static bool GivesAccessBeyond(Difference d, long limit) => limit != ExpiryTables.Never && d.Mutation switch
     {
         SetNetworkAdminToken { Token: not null } or SetJoinRule { Token: not null } or SetJoinRule { JoinRule: JoinRule.Open } => true,
         PromoteMember request => ImposedExpiries.Of(d.Newest.Before, request.Network, request.Target).Fixed > limit,
@@ -56,5 +56,5 @@ internal static class GuestDifferences
     private static Step Accepted(Difference d) => d.New is Code.Ok ? d.Newest : d.Released;
 
     private static long ExpiryOfTarget(MembershipState state, SetMemberExpiry request) =>
-        state.Member(request.Network, request.Target)!.OwnExpiresAt ?? EndTables.Never;
+        state.Member(request.Network, request.Target)!.OwnExpiresAt ?? ExpiryTables.Never;
 }

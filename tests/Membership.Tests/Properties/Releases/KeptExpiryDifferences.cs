@@ -21,14 +21,14 @@ internal static class KeptExpiryDifferences
     // Replays the machine's history. A date counts until a caller replaces it, or admits the machine without a key.
     private static (long OfMember, long OfNode) DatesOf(KeyUse use)
     {
-        var (ofMember, ofNode) = (EndTables.Never, EndTables.Never);
+        var (ofMember, ofNode) = (ExpiryTables.Never, ExpiryTables.Never);
         foreach (var step in use.Step.Earlier.Steps)
         {
             if (step.Earlier.Names.Node(use.Machine) is not { } node) continue;
             if (step.Had<SetNodeExpiry>(Code.Ok, set => set.Node == node)) ofNode = ImposedExpiries.OfNodeIn(step.After, node).Fixed;
             var before = ImposedExpiries.Of(step.Before, use.Network, node);
             if (before.IsGuest && step.Before.Member(use.Network, node) is not { ExpirySetBy.Kind: SetterKind.JoinKey }) ofMember = before.OfMembership;
-            if (IsReplaced(step, use.Network, node)) ofMember = EndTables.Never;
+            if (IsReplaced(step, use.Network, node)) ofMember = ExpiryTables.Never;
         }
 
         return (ofMember, ofNode);

@@ -33,5 +33,5 @@ internal static class NodeExpiryDifferences
     }
 
     private static bool HasImposedEnd(MembershipState state, NetworkId network, NodeId node) =>
-        state.Member(network, node) is not null && ImposedExpiries.Of(state, network, node).Earliest != EndTables.Never;
+        state.Member(network, node) is not null && ImposedExpiries.Of(state, network, node).Earliest != ExpiryTables.Never;
 }

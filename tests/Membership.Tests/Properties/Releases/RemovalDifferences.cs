@@ -51,7 +51,7 @@ internal static class RemovalDifferences
         var ofGuest = ImposedExpiries.Of(d.Newest.Before, d.Fact.Network, Sponsors.OfAdmission(d)).OfMembership;
         var latest = Math.Min(ofGuest, d.EndIn(KeyUse.Of(d.Newest)?.Key.MemberLifetimeS ?? 0));
         var absence = Absence.Of(d.Newest);
-        if (d.NewExpiry <= d.OldExpiry || d.NewExpiry > Math.Min(latest, absence?.MemberExpiry ?? EndTables.Never)) return false;
+        if (d.NewExpiry <= d.OldExpiry || d.NewExpiry > Math.Min(latest, absence?.MemberExpiry ?? ExpiryTables.Never)) return false;
         return d.NewExpiry == latest || d.NewExpiry == absence?.MemberExpiry || d.NewExpiry == absence?.NodeExpiry;
     }
 

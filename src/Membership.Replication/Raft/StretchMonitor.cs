@@ -7,7 +7,7 @@ namespace Membership.Replication.Raft;
 
 /// <summary>Lets the timeouts of Raft grow for failed elections, slow disks and pauses, and shrink when answers come in time again.</summary>
 /// <remarks>Not thread-safe.</remarks>
-internal sealed class StretchWatch(ReplicaCluster cluster, DurableLog log, Progress progress, MembershipReplicaOptions options, ILogger logger)
+internal sealed class StretchMonitor(ReplicaCluster cluster, DurableLog log, Progress progress, MembershipReplicaOptions options, ILogger logger)
 {
     // A disk is much slower than those of a majority if its writes take this many times as long. Otherwise commits are about as slow with any leader.
     private const int SlowerDiskFactor = 4;
@@ -44,7 +44,7 @@ internal sealed class StretchWatch(ReplicaCluster cluster, DurableLog log, Progr
         if (_rule.Stretch == cluster.Stretch) return;
         if (_rule.Stretch < cluster.Stretch) logger.TimeoutsShrink(_rule.Stretch);
         else if (_rule.Stretch == _rule.ForPauses) logger.TimeoutsFollowPauses((long)pause.TotalMilliseconds, _rule.Stretch);
-        else if (_rule.Stretch > _rule.ForDisks) logger.TimeoutsGrow(_rule.Stretch, (long)ThreadPoolWatch.Shared.Delay.TotalMilliseconds);
+        else if (_rule.Stretch > _rule.ForDisks) logger.TimeoutsGrow(_rule.Stretch, (long)ThreadPoolMonitor.Shared.Delay.TotalMilliseconds);
         else if (HasDoubled(_rule.Stretch)) logger.TimeoutsFollowDisks((long)flush.TotalMilliseconds, _rule.Stretch);
         cluster.Stretch = _rule.Stretch;
     }

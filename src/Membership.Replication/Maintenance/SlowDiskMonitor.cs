@@ -13,7 +13,7 @@ namespace Membership.Replication.Maintenance;
 /// The class counts checks of the same write instead of measuring time. While the process or its machine is paused nothing is counted, so a pause
 /// does not look like a slow disk.
 /// </remarks>
-internal sealed class SlowDiskWatch(
+internal sealed class SlowDiskMonitor(
     DurableLog log, Func<int> stretch, ElectionEligibility eligibility, MembershipReplicaOptions options, FaultSignal fault, TimeProvider time, ILogger logger)
 {
     private const int LooksPerTimeout = 6;

@@ -10,7 +10,7 @@ namespace Membership.Replication.Maintenance;
 /// digest differs from the checkpoint. A replica in the minority gives up leadership and receives a new state. When no majority has the same digest, no
 /// replica serves.
 /// </summary>
-internal sealed class DivergenceWatch(
+internal sealed class DivergenceMonitor(
     ReplicaCluster cluster, PeerSet peers, PeerExchange exchange, StateQuarantine quarantine, Checkpoints checkpoints, StateRebuild rebuild,
     ElectionEligibility eligibility, Func<string, bool> isVoter, TimeProvider time)
 {

@@ -7,7 +7,7 @@ namespace Membership.Replication.Engine;
 /// the previous read. The replicas are asked only when the result is read.
 /// </summary>
 /// <remarks>Thread-safe.</remarks>
-internal sealed class ToleranceWatch(ClusterReport report, TimeProvider time, CancellationToken stopped)
+internal sealed class ToleranceMonitor(ClusterReport report, TimeProvider time, CancellationToken stopped)
 {
     // Probes of health usually allow one second for the whole check.
     private static readonly TimeSpan WaitMax = TimeSpan.FromMilliseconds(250);

@@ -7,7 +7,7 @@ namespace Membership.Replication.Jobs;
 /// <param name="name">The name of the job or of the subscription.</param>
 /// <param name="time">The clock.</param>
 /// <param name="logger">The logger.</param>
-internal sealed class JobWatch(string name, TimeProvider time, ILogger logger) : IJobFigures
+internal sealed class JobMonitor(string name, TimeProvider time, ILogger logger) : IJobFigures
 {
     /// <summary>The time after which code counts as stuck.</summary>
     public static readonly TimeSpan StuckAfter = TimeSpan.FromSeconds(30);

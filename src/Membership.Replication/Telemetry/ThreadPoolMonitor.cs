@@ -6,7 +6,7 @@ namespace Membership.Replication.Telemetry;
 /// Measures how long work waits in the thread pool, and applies the <see cref="ThreadPoolRule"/>. All replicas of a process share one watch, whose own thread
 /// runs while one of them does. Own threads for the replica would not suffice, because sockets, timers and the Raft package use the pool.
 /// </summary>
-internal sealed class ThreadPoolWatch : IThreadPoolWorkItem
+internal sealed class ThreadPoolMonitor : IThreadPoolWorkItem
 {
     private const int IdlePauseMs = 100;
     private const int ProbingPauseMs = 20;
@@ -26,12 +26,12 @@ internal sealed class ThreadPoolWatch : IThreadPoolWorkItem
     private (TimeSpan Delay, long At) _longest;
     private long? _starvedAt;
 
-    private ThreadPoolWatch()
+    private ThreadPoolMonitor()
     {
     }
 
     /// <summary>The watch of this process.</summary>
-    public static ThreadPoolWatch Shared { get; } = new();
+    public static ThreadPoolMonitor Shared { get; } = new();
 
     /// <summary>The longest delay of the last seconds.</summary>
     public TimeSpan Delay

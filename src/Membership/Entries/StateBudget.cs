@@ -6,7 +6,7 @@ namespace Membership.Entries;
 
 /// <summary>Refuses requests for which the state has no room. As the state fills, it first refuses the growth of nodes and networks, and last the removals.</summary>
 /// <remarks>Source: reference/limits.md. A refusal is not stored, because its outcome would need room, too.</remarks>
-internal static class StateRoom
+internal static class StateBudget
 {
     /// <summary>Checks the state size limit, and then the caller's deduplication memory. One request can exceed a limit by its own size.</summary>
     public static Capacity Check(MutationContext c, in ProposalHeader header, Mutation? mutation, in OutcomeSlot slot)
@@ -15,8 +15,8 @@ internal static class StateRoom
         if (CheckSize(c, header, mutation, slot.Session) is var size and not Code.Ok) return new(size);
         if (c.StateVersion < StateVersions.Shares) return Capacity.Available;
         if (ReplacesOutcome(header, mutation, slot.Session)) return Capacity.Available;
-        if (OutcomeRoom.TryMake(c, slot.Key)) return Capacity.Available;
-        return new(OutcomeRoom.RefusalOf(c.State, slot.Key), ExemptionOf(c.State, mutation, slot.Key));
+        if (DeduplicationBudget.TryMake(c, slot.Key)) return Capacity.Available;
+        return new(DeduplicationBudget.RefusalOf(c.State, slot.Key), ExemptionOf(c.State, mutation, slot.Key));
     }
 
     /// <summary>Returns the number of idempotency keys of admins, and of all other callers, above which the oldest ones end early.</summary>
@@ -53,7 +53,7 @@ internal static class StateRoom
     {
         if (mutation is RenewNode { IsAnnotated: false }) return Exemption.Renewal;
         if (NeedOf(state, mutation) != CapacityNeed.Removal) return Exemption.None;
-        return OutcomeRoom.HasReserve(state, key) ? Exemption.Removal : Exemption.None;
+        return DeduplicationBudget.HasReserve(state, key) ? Exemption.Removal : Exemption.None;
     }
 
     // An unreadable mutation only stores its rejection.

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 namespace Membership.Replication.Maintenance;
 
 /// <summary>Raises a fault when the log has failed. A replica that cannot write must leave the cluster.</summary>
-internal sealed class LogWatch(DurableLog log, FaultSignal fault)
+internal sealed class LogMonitor(DurableLog log, FaultSignal fault)
 {
     /// <summary>Waits until the log fails or the token is cancelled.</summary>
     public async Task RunAsync(CancellationToken stop)

@@ -5,7 +5,7 @@ using Membership.Serialization;
 namespace Membership.State;
 
 /// <summary>The expiries of nodes and memberships. A record whose time has come is expired, although the sweep may not have removed it.</summary>
-internal struct EndTables
+internal struct ExpiryTables
 {
     /// <summary>The end of a record that has none.</summary>
     public const long Never = long.MaxValue;
@@ -13,10 +13,10 @@ internal struct EndTables
     /// <summary>The indexed expiry of a membership that expires only with a deferred lease. Such memberships are counted instead of indexed.</summary>
     public const long WithLease = Never - 1;
 
-    public OrderedMap<NodeId, NodeEnd> Nodes;
+    public OrderedMap<NodeId, StoredNodeExpiry> Nodes;
 
     /// <summary>The ends that memberships have of their own.</summary>
-    public OrderedMap<NodeNetworkKey, MemberEnd> Members;
+    public OrderedMap<NodeNetworkKey, StoredMemberExpiry> Members;
 
     // The fields below are derived. The two indexes of memberships also contain those that end only with their node.
 
@@ -128,10 +128,10 @@ internal struct EndTables
     }
 
     // Searches NodesByEnd, which is usually far smaller than Deferred.
-    public readonly bool IsDeferred(NodeId node, in NodeEnd end) => end.Renewed < end.Fixed && !NodesByEnd.ContainsKey(end.KeyOf(node));
+    public readonly bool IsDeferred(NodeId node, in StoredNodeExpiry end) => end.Renewed < end.Fixed && !NodesByEnd.ContainsKey(end.KeyOf(node));
 
     /// <summary>Returns the expiry that a node contributes to the index entries of its memberships.</summary>
-    public readonly long IndexedEndOf(NodeId node, in NodeEnd end) => end.IndexedAs(IsDeferred(node, end));
+    public readonly long IndexedEndOf(NodeId node, in StoredNodeExpiry end) => end.IndexedAs(IsDeferred(node, end));
 
     public readonly long IndexedEndOf(NodeId node) => Nodes.TryGetValue(node, out var end) ? IndexedEndOf(node, end) : Never;
 
@@ -140,9 +140,9 @@ internal struct EndTables
     /// <summary>Returns the earliest expiry after a time.</summary>
     public readonly long FirstAfter(long time) => Math.Min(FirstOf(Deferred, time), Math.Min(FirstOf(NodesByEnd, time), FirstOf(MembersByEnd, time)));
 
-    public readonly KeyValuePair<NodeId, NodeEnd>[] CopyNodes() => Nodes.CopyRange((default, new(uint.MaxValue)));
+    public readonly KeyValuePair<NodeId, StoredNodeExpiry>[] CopyNodes() => Nodes.CopyRange((default, new(uint.MaxValue)));
 
-    public readonly KeyValuePair<NodeNetworkKey, MemberEnd>[] CopyMembers() => Members.CopyRange((default, new(new(uint.MaxValue), default)));
+    public readonly KeyValuePair<NodeNetworkKey, StoredMemberExpiry>[] CopyMembers() => Members.CopyRange((default, new(new(uint.MaxValue), default)));
 
     public readonly long EndOf(NodeId node) => Nodes.TryGetValue(node, out var end) ? end.Earlier : Never;
 
@@ -199,24 +199,24 @@ internal struct EndTables
 }
 
 /// <summary>The expiry that a membership has of its own.</summary>
-/// <param name="Time">The time; <see cref="EndTables.Never"/> for none.</param>
+/// <param name="Time">The time; <see cref="ExpiryTables.Never"/> for none.</param>
 /// <param name="IsByMember">True when the member has chosen the expiry, and so may lift it. Used since state version 9.</param>
-internal readonly record struct MemberEnd(long Time, bool IsByMember = false);
+internal readonly record struct StoredMemberExpiry(long Time, bool IsByMember = false);
 
-/// <summary>The two ends of a node. Each is <see cref="EndTables.Never"/> when the node does not have it.</summary>
+/// <summary>The two ends of a node. Each is <see cref="ExpiryTables.Never"/> when the node does not have it.</summary>
 /// <param name="Fixed">The end that an admin has set.</param>
 /// <param name="LifetimeS">The seconds for which a renewal keeps an ephemeral node; 0 for other nodes.</param>
 /// <param name="Renewed">The end that follows from the last renewal.</param>
-internal readonly record struct NodeEnd(long Fixed, uint LifetimeS, long Renewed)
+internal readonly record struct StoredNodeExpiry(long Fixed, uint LifetimeS, long Renewed)
 {
-    public static NodeEnd None => new(EndTables.Never, 0, EndTables.Never);
+    public static StoredNodeExpiry None => new(ExpiryTables.Never, 0, ExpiryTables.Never);
 
     /// <summary>The lifetime that an admin has set; 0 for none. The node cannot choose a longer one. Used since state version 9.</summary>
     public uint LifetimeMaxS { get; init; }
 
     public long Earlier => Math.Min(Fixed, Renewed);
 
-    public long IndexedAs(bool isDeferred) => isDeferred ? Math.Min(Fixed, EndTables.WithLease) : Earlier;
+    public long IndexedAs(bool isDeferred) => isDeferred ? Math.Min(Fixed, ExpiryTables.WithLease) : Earlier;
 
     public TimeKey KeyOf(NodeId node) => new(Earlier, default, node.Value);
 }

@@ -10,7 +10,7 @@ namespace Membership.Replication.Certificates;
 /// changed file cannot be used, and when a certificate expires soon.
 /// </summary>
 /// <remarks>Thread-safe, except that only one call of <see cref="RunAsync"/> may run at a time.</remarks>
-internal sealed class CertificateWatch(TimeProvider time, ILogger logger)
+internal sealed class CertificateMonitor(TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ReminderPause = TimeSpan.FromDays(1);

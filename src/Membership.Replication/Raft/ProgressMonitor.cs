@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace Membership.Replication.Raft;
 
 /// <summary>Makes a leader without progress give way, logs why a replica cannot serve, and adjusts the timeouts.</summary>
-internal sealed class ProgressWatch(
-    ReplicaCluster cluster, Progress progress, PeerExchange exchange, Elections elections, StretchWatch stretch, Func<IEnumerable<string>> otherVoters,
+internal sealed class ProgressMonitor(
+    ReplicaCluster cluster, Progress progress, PeerExchange exchange, Elections elections, StretchMonitor stretch, Func<IEnumerable<string>> otherVoters,
     ILogger logger)
 {
     // A problem must last for this many election timeouts. A new leader may have just started, and the others need a moment to connect to it.

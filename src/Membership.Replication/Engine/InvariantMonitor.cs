@@ -6,7 +6,7 @@ namespace Membership.Replication.Engine;
 
 /// <summary>Reports the invariants that a loaded snapshot breaks, and rechecks the live state until later writes have corrected it.</summary>
 /// <remarks>Does no work while all invariants hold. Thread-safe.</remarks>
-internal sealed class InvariantWatch(MembershipStore store, TimeProvider time, ILogger logger, CancellationToken stop)
+internal sealed class InvariantMonitor(MembershipStore store, TimeProvider time, ILogger logger, CancellationToken stop)
 {
     // A check reads every record, so the pause after it is this many times as long as the check.
     private const int PauseFactor = 20;

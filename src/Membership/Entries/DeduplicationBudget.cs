@@ -6,7 +6,7 @@ namespace Membership.Entries;
 
 /// <summary>Divides the room of sessions, outcomes and idempotency keys. Since state version 11, this room lies beside that of lasting records.</summary>
 /// <remarks>Source: reference/limits.md.</remarks>
-internal static class OutcomeRoom
+internal static class DeduplicationBudget
 {
     // The load of others shrinks each share. A caller that holds less than this part of the limit must not lose its keys to it.
     private const int SafePart = 512;
