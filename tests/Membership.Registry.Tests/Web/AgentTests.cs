@@ -130,14 +130,18 @@ public sealed class AgentTests
         await using var cluster = await MembershipTestCluster.StartAsync(1);
         await using var service = await SignedService.StartAsync(_ => { }, web => web.MapPost("/enrol", http =>
         {
-            (http.Response.StatusCode, http.Response.Headers.RetryAfter) = (503, "60");
+            http.Response.StatusCode = 503;
+            if (Interlocked.Increment(ref _enrolments) == 1) http.Response.Headers.RetryAfter = "60";
             return Task.CompletedTask;
         }));
         var machine = new Machine { Service = service };
-        await using var running = machine.Run(Handlers.TestNode.NewKey(), cluster, (await FoundAsync(cluster)).JoinKey);
-
+        var (_, joinKey) = await FoundAsync(cluster);
+        await using var running = machine.Run(Handlers.TestNode.NewKey(), cluster, joinKey);
         await Wait.UntilAsync(() => machine.Count("503") > 0, "the rejection");
-        await Task.Delay(TimeSpan.FromSeconds(1));
+
+        var undelayed = new Machine { Service = service };
+        await using var retrying = undelayed.Run(Handlers.TestNode.NewKey(), cluster, joinKey);
+        await Wait.UntilAsync(() => undelayed.Count("503") >= 3, "the retries of a machine that was given no delay");
 
         Assert.Equal(1, machine.Count("503"));
     }
