@@ -22,12 +22,20 @@ internal static class FleetHostProgram
         builder.Services.AddAuthorization().AddAuthentication().AddNodeSignatures(_ => { });
         if (builder.Configuration.GetValue<bool>("LimitsConnections"))
             builder.WebHost.ConfigureKestrel(kestrel => kestrel.ConfigureEndpointDefaults(listen => listen.UseMembershipLimits()));
+        if (builder.Configuration.GetValue<bool>("ExitsWithInput")) new Thread(ExitWithInput) { IsBackground = true }.Start();
         await using var app = builder.Build();
         app.UseForwardedHeaders(new() { ForwardedHeaders = ForwardedHeaders.XForwardedFor | ForwardedHeaders.XForwardedProto });
         app.UseAuthentication();
         app.UseAuthorization();
         MapRoutes(app.MapGroup("").WithMembershipProblems(), app.Services.GetRequiredService<IMembership>());
         return await app.RunReplicaAsync();
+    }
+
+    // A host in its own session does not receive the signal that interrupts the test.
+    private static void ExitWithInput()
+    {
+        Console.In.ReadToEnd();
+        Environment.Exit(1);
     }
 
     private static void MapRoutes(RouteGroupBuilder routes, IMembership membership)

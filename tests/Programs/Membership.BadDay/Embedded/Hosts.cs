@@ -131,13 +131,15 @@ internal sealed class Hosts : IAsyncDisposable
             $"--Membership:DataFolder={Path.Combine(_folder, host.Id)}", $"--LimitsConnections={IsForStorms}",
             $"--Membership:ElectionTimeoutMinMs={_settings.ElectionMs}", $"--Membership:ElectionTimeoutMaxMs={2 * _settings.ElectionMs}",
             $"--Registry:EndPoint={host.Ports.Wire}", $"--Registry:Secret={_secret}", $"--Registry:AdminTokens:0={_token}",
-            "--Logging:LogLevel:Microsoft.Hosting.Lifetime=Information",
+            "--Logging:LogLevel:Microsoft.Hosting.Lifetime=Information", $"--ExitsWithInput={IsForStorms}",
             .. All.Select((other, i) => $"--Membership:Replicas:{i}:Id={other.Id}"),
             .. All.Select((other, i) => $"--Membership:Replicas:{i}:Raft={other.Ports.Raft}"),
             .. All.Select((other, i) => $"--Membership:Replicas:{i}:Peer={other.Ports.Peer}"),
         ];
         if (_settings.StateBytes is { } limit) command.Add($"--Membership:StateBytesMax={limit}");
-        if (IsForStorms) command.InsertRange(0, ["taskset", "--cpu-list", string.Join(',', AllowedCpus().Take(_settings.StormCpus))]);
+
+        // Linux divides CPU time between sessions as between containers. Otherwise, a host's GC would compete with every thread of the other hosts.
+        if (IsForStorms) command.InsertRange(0, ["setsid", "taskset", "--cpu-list", string.Join(',', AllowedCpus().Take(_settings.StormCpus))]);
 
         // Over TCP, all machines have the loopback address.
         if (_settings is { Tcp: true, OneAddress: false })
