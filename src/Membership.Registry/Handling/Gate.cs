@@ -15,6 +15,9 @@ internal sealed class Gate(MembershipReplica replica, RegistryOptions options, T
 {
     private const int GuessesInARow = 10;
 
+    // Gives enrol_node a delay of at most 10 s, so that a client retries several times within its default timeout.
+    private const int CommandDelayDivisor = 6;
+
     // A short wait slows a busy program down, so that it needs no code for `rate_limited`.
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(1);
 
@@ -83,7 +86,7 @@ internal sealed class Gate(MembershipReplica replica, RegistryOptions options, T
             if (cost.Changes > 0 && budgets is not null) permit.Refusal ??= PayChanges(caller, signed, source, cost, budgets, permit);
             if (cost.Works && budgets is not null) permit.Refusal ??= await PayWorkAsync(caller, source, cost, budgets, permit, token).ConfigureAwait(false);
             if (cost.Guesses) permit.Refusal ??= PayGuess(caller, source, permit);
-            if (cost.Enrols && budgets is not null) permit.Refusal ??= PayEnrolment(source, budgets.Enrolments, permit);
+            if (cost.Enrols && budgets is not null) permit.Refusal ??= PayEnrolment(source, budgets.Enrolments, permit, isCommand: signed is not null);
             return permit;
         }
         catch
@@ -187,7 +190,7 @@ internal sealed class Gate(MembershipReplica replica, RegistryOptions options, T
         return null;
     }
 
-    private ErrorAnswer? PayEnrolment(RequestSource source, Budget enrolments, Permit permit)
+    private ErrorAnswer? PayEnrolment(RequestSource source, Budget enrolments, Permit permit, bool isCommand)
     {
         var address = Payer.Of(source.Address);
         var wait = enrolments.Take(address);
@@ -195,6 +198,7 @@ internal sealed class Gate(MembershipReplica replica, RegistryOptions options, T
         {
             // A whole fleet may be waiting for this budget.
             var turn = _enrolmentRetries.Add(address, enrolments.Interval);
+            if (isCommand) turn /= CommandDelayDivisor;
             return Refuse(nameof(WireOptions.NodeMutationsPerSecond), source, turn > wait ? turn : wait);
         }
 

@@ -16,6 +16,9 @@ internal sealed class LoadShedder(int permits, TimeSpan retryMax, TimeProvider t
     /// <summary>The longest time in the queue. It is below the default stall timeout, after which a full replica evicts the connection.</summary>
     public static readonly TimeSpan QueueTimeout = TimeSpan.FromSeconds(8);
 
+    /// <summary>A client that closes its side this soon after its request may only have finished sending, and still gets its response.</summary>
+    public static readonly TimeSpan HalfCloseMax = TimeSpan.FromMilliseconds(500);
+
     /// <summary>The longest expected wait at which a request is still queued.</summary>
     public static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(3);
 
@@ -88,7 +91,12 @@ internal sealed class LoadShedder(int permits, TimeSpan retryMax, TimeProvider t
     private async ValueTask<Permit> WaitAsync(CancellationToken cancel, CancellationToken closed)
     {
         using var timeout = new CancellationTokenSource(QueueTimeout, time);
-        using var any = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancel, closed);
+        using var any = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancel);
+        var queuedAt = time.GetTimestamp();
+        using var leaving = closed.Register(() =>
+        {
+            if (time.GetElapsedTime(queuedAt) > HalfCloseMax) any.Cancel();
+        });
         var waiting = _limiter.AcquireAsync(1, any.Token).AsTask();
         await ((Task)waiting).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         lock (_sync)

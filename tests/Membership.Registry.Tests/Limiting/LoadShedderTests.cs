@@ -52,6 +52,17 @@ public sealed class LoadShedderTests
     }
 
     [Fact]
+    public async Task A_client_that_closes_its_side_after_sending_keeps_its_place()
+    {
+        var running = await Enter(1)[0];
+        var waiting = _queue.EnterAsync(100, default, closed: new(canceled: true)).AsTask();
+
+        running.Dispose();
+
+        Assert.Null((await waiting).Refusal);
+    }
+
+    [Fact]
     public async Task A_queue_admits_nothing_while_a_more_urgent_one_falls_behind()
     {
         var yielding = new LoadShedder(permits: 10, RetryMax, _time, () => { }) { YieldsTo = _queue };
