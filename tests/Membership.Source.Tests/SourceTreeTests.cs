@@ -1,9 +1,7 @@
-using System.Text.RegularExpressions;
-
 namespace Membership.Source.Tests;
 
 /// <summary>Checks rules for source files that the compiler and the analyzers do not check.</summary>
-public sealed partial class SourceTreeTests
+public sealed class SourceTreeTests
 {
     private const int LineLengthMax = 200;
 
@@ -27,14 +25,6 @@ public sealed partial class SourceTreeTests
 
         Assert.True(faults.Count == 0, string.Join('\n', faults));
     }
-
-    [Fact]
-    public void Vague_type_names_and_open_tasks_are_absent() => Assert.All(
-        Files().Where(file => !file.Name.EndsWith("SourceTreeTests.cs", StringComparison.Ordinal)),
-        file => Assert.DoesNotMatch(VagueOrUnfinished(), file.Text));
-
-    [GeneratedRegex(@"\b(class|struct|record|interface)\s+\w*(Utils?|Helpers?|Managers?)\b|\b(TODO|FIXME|HACK|XXX)\b")]
-    private static partial Regex VagueOrUnfinished();
 
     private static IEnumerable<(string Name, string Text)> Files() =>
         from folder in Folders

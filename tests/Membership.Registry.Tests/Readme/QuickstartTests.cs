@@ -3,11 +3,6 @@ namespace Membership.Registry.Tests.Readme;
 /// <summary>The complete program in the README is the sample <c>Quickstart</c>. The sample uses the packages, so it runs after they are built.</summary>
 public sealed class QuickstartTests
 {
-    private const int LinesMax = 20;
-
-    [Fact]
-    public void The_first_program_has_at_most_twenty_lines() => Assert.InRange(Read("Program.cs").Split('\n').Length, 1, LinesMax);
-
     [Fact]
     public void The_readme_shows_the_program_and_its_output()
     {

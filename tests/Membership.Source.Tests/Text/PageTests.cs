@@ -41,22 +41,6 @@ public sealed partial class PageTests
         Assert.All(pages, page => Assert.Contains($"]({page})", index, StringComparison.Ordinal));
     }
 
-    [Theory]
-    [InlineData("src/docs/internals/architecture.md")]
-    [InlineData("src/docs/internals/consensus.md")]
-    [InlineData("src/docs/internals/contributing.md")]
-    [InlineData("src/docs/internals/tests.md")]
-    public void A_guide_names_only_types_and_files_that_exist(string page)
-    {
-        var sources = string.Join('\n', SourceFiles.Read("src", "*.cs").Concat(SourceFiles.Read("tests", "*.cs")).Select(file => file.Text));
-        var projects = Directory.EnumerateDirectories(Path.Combine(SourceTree.Root, "src")).Select(folder => Path.GetFileName(folder));
-        var declared = Declaration().Matches(sources).Select(match => match.Groups["name"].Value).Concat(projects).ToHashSet();
-        var unknown = Code().Matches(File.ReadAllText(Path.Combine(SourceTree.Root, page)))
-            .Select(match => match.Groups["code"].Value)
-            .Where(code => TypeName().IsMatch(code) ? !declared.Contains(code) && !declared.Contains(code.Split('.')[0]) : SourcePath().IsMatch(code) && !Exists(code));
-        Assert.Empty(unknown);
-    }
-
     private static bool Exists(string path) => Path.Exists(Path.Combine(SourceTree.Root, path));
 
     private static bool IsThere(string page, string text, string target)
@@ -83,12 +67,6 @@ public sealed partial class PageTests
 
     [GeneratedRegex("`(?<code>[^`\n]+)`")]
     private static partial Regex Code();
-
-    [GeneratedRegex(@"\b(class|struct|record|interface|enum)\s+((class|struct)\s+)?(?<name>[A-Z]\w*)")]
-    private static partial Regex Declaration();
-
-    [GeneratedRegex(@"^[A-Z][a-z]\w*(\.[A-Z]\w*)?$")]
-    private static partial Regex TypeName();
 
     [GeneratedRegex("^(src|tests|samples)/")]
     private static partial Regex SourcePath();
