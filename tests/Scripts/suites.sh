@@ -1,11 +1,9 @@
 # shellcheck shell=bash disable=SC2034
-# The third tier of tests: random seeds and large sizes. A script reads this file in the root of the checkout.
+# The nightly tier of tests: random seeds and large sizes. A script reads this file in the root of the checkout.
 
-# Each suite is a project, a filter, and the sizes. Each list is a part of the stage "release".
-properties_suites=(
+# Each suite is a project, a filter, and the sizes. tests/nightly.sh runs all lists, and each except the first is also a part of the stage "release".
+state_machine_suites=(
   "Tests Membership.Tests.Properties MEMBERSHIP_CASES=500"
-)
-state_suites=(
   "Tests Membership.Tests.Model MEMBERSHIP_CASES=2000"
   "Tests Membership.Tests.Hostile|Membership.Tests.Collections|Membership.Tests.State MEMBERSHIP_CASES=5000 MEMBERSHIP_HOSTILE_INPUTS=200000"
 )
@@ -30,7 +28,7 @@ programs_suites=(
   "Browser.Tests Membership.Browser.Tests"
 )
 suites=(
-  "${properties_suites[@]}" "${state_suites[@]}" "${registry_suites[@]}" "${day_suites[@]}" "${cluster_suites[@]}" "${kills_suites[@]}" "${programs_suites[@]}"
+  "${state_machine_suites[@]}" "${registry_suites[@]}" "${day_suites[@]}" "${cluster_suites[@]}" "${kills_suites[@]}" "${programs_suites[@]}"
 )
 
 new_seed() { echo $((RANDOM * 32768 + RANDOM)); }
