@@ -3,6 +3,7 @@
 
 step "dotnet test" tests
 
-# "dotnet test" builds only what the tests reference, and the browser tests are outside the solution.
+# "dotnet test" builds only what the tests reference, and the browser and Kubernetes tests are outside the solution.
 step "analyze the other projects" dotnet build --nologo -v q
 step "analyze the browser tests" dotnet build tests/Membership.Browser.Tests --no-dependencies --nologo -v q
+step "Kubernetes manifest" tests tests/Membership.Kubernetes.Tests -p:BuildProjectReferences=false

@@ -3,3 +3,4 @@
 
 check "advisories" dotnet restore --force --nologo -v q -p:AuditIsError=true
 check "advisories of the browser tests" dotnet restore tests/Membership.Browser.Tests --force --nologo -v q -p:AuditIsError=true
+check "advisories of the Kubernetes tests" dotnet restore tests/Membership.Kubernetes.Tests --force --nologo -v q -p:AuditIsError=true

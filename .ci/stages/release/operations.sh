@@ -5,7 +5,7 @@ require gcc curl openssl chromium fc-list=fontconfig ip=iproute2 dnsmasq=dnsmasq
 [ -f /usr/include/stdio.h ] || require libc6-dev
 command -v gcc >/dev/null || command -v clang >/dev/null || { echo "The native programs need a C compiler." >&2; exit 1; }
 
-for project in EndToEnd Browser.Tests Cluster.Tests; do compile build "tests/Membership.$project"; done
+for project in EndToEnd Browser.Tests Cluster.Tests Kubernetes.Tests; do compile build "tests/Membership.$project"; done
 . tests/Scripts/releases.sh
 check "program of ${releases[0]}" build_release "${releases[0]}"
 

@@ -5,7 +5,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Membership.Client;
 
-namespace Membership.EndToEnd.Kubernetes;
+namespace Membership.Kubernetes.Tests;
 
 /// <summary>Creates networks all the time: with the .NET client, and over HTTPS through the Service. The requests over HTTPS are never repeated.</summary>
 internal sealed class ServiceLoad : IAsyncDisposable

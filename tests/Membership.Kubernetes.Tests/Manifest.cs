@@ -1,7 +1,7 @@
 using k8s;
 using k8s.Models;
 
-namespace Membership.EndToEnd.Kubernetes;
+namespace Membership.Kubernetes.Tests;
 
 /// <summary>The Kubernetes manifest, read with the types of the Kubernetes API. An unknown field or a value of the wrong type is an error.</summary>
 internal sealed class Manifest(string text)

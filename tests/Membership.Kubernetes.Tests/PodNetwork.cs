@@ -5,7 +5,7 @@ using System.Runtime.Versioning;
 using k8s.Models;
 using Xunit;
 
-namespace Membership.EndToEnd.Kubernetes;
+namespace Membership.Kubernetes.Tests;
 
 /// <summary>
 /// Runs the pods of a manifest as a kubelet would: each in namespaces of its own, with a new address, its volumes and its account. A name server publishes

@@ -7,7 +7,7 @@ using Membership.Server.Commands;
 using Xunit;
 using Xunit.Abstractions;
 
-namespace Membership.EndToEnd.Kubernetes;
+namespace Membership.Kubernetes.Tests;
 
 /// <summary>The life of a cluster that runs as the manifest describes it. <c>tests/Scripts/pods.sh</c> runs this test.</summary>
 [Trait("Category", "Pods")]

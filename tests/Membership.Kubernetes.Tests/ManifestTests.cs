@@ -3,7 +3,7 @@ using Membership.Server.Settings;
 using Microsoft.Extensions.Configuration;
 using Xunit;
 
-namespace Membership.EndToEnd.Kubernetes;
+namespace Membership.Kubernetes.Tests;
 
 /// <summary>The manifest fits the Kubernetes API and the server.</summary>
 public sealed class ManifestTests
