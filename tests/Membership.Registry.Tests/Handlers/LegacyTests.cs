@@ -186,19 +186,23 @@ public sealed class LegacyTests(SharedReplica shared)
     [Fact]
     public async Task Stock_clients_read_the_audit_trail_newest_first()
     {
+        string ClusterTime() =>
+            DateTimeOffset.FromUnixTimeMilliseconds(shared.Host.Replica.State.ClusterTime).ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture);
+
         var (owner, member) = (await _off.RegisterAsync(), await _off.RegisterAsync());
         var net = await _off.CreateAsync(owner, ("enterprise", true));
         Ok(await _off.SignedAsync(member, "join_network", ("node_id", member.Id), ("network_id", net)));
+        var joined = ClusterTime();
         Ok(await _off.AdminAsync("set_member_tags", ("network_id", net), ("target_node_id", member.Id), ("tags", Tags)));
+        var tagged = ClusterTime();
         Refused(Code.UnknownCommand, await _on.AdminAsync("get_audit_log"));
         Refused(Code.AdminRequired, await _pilot.SendAsync(Fields("get_audit_log")));
 
-        var time = DateTimeOffset.FromUnixTimeMilliseconds(shared.Host.Replica.State.ClusterTime).ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture);
         var entries = Ok(await _pilot.AdminAsync("get_audit_log", ("network_id", net), ("limit", 2))).Fields.GetProperty("entries");
         Assert.Equal(
             [
-                $$"""{"timestamp":"{{time}}","action":"member_tags.changed","network_id":{{net}},"details":"target_node_id={{member.Id}}, tags=[a b]"}""",
-                $$"""{"timestamp":"{{time}}","action":"network.joined","network_id":{{net}},"node_id":{{member.Id}},"details":"role=member"}""",
+                $$"""{"timestamp":"{{tagged}}","action":"member_tags.changed","network_id":{{net}},"details":"target_node_id={{member.Id}}, tags=[a b]"}""",
+                $$"""{"timestamp":"{{joined}}","action":"network.joined","network_id":{{net}},"node_id":{{member.Id}},"details":"role=member"}""",
             ],
             entries.EnumerateArray().Select(entry => entry.GetRawText()));
         Assert.Equal(3, Ok(await _pilot.AdminAsync("get_audit_log", ("network_id", net))).Fields.GetProperty("entries").GetArrayLength());
