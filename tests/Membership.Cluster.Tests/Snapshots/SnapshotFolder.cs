@@ -64,47 +64,40 @@ internal static class SampleStates
     public const string ClusterId = "alpha";
     public const long Term = 3;
 
-    private const int EntryMax = 1_000;
-
     /// <summary>Returns the state after the given number of entries, each of which registers a node.</summary>
     public static MembershipState After(int entries) => Extend(MembershipState.Founded(ClusterId), entries);
 
-    /// <summary>Returns a state with the given number of nodes, registered by as few entries as possible.</summary>
-    public static MembershipState OfNodes(int count)
+    /// <summary>Returns a state whose snapshot has about this size. It holds a few large random values, which load quickly and do not compress.</summary>
+    public static MembershipState OfSize(int bytes)
     {
-        var state = MembershipState.Founded(ClusterId);
-        for (var first = 1; first <= count; first += EntryMax)
-        {
-            var entry = EntryOf(Enumerable.Range(first, int.Min(EntryMax, count - first + 1)));
-            state = StateMachine.Apply(state, (long)state.AppliedIndex + 1, Term, entry).State;
-        }
-
+        var limits = Limits.Production;
+        var upgrade = new ArrayBufferWriter<byte>();
+        EntryFormat.WriteStateVersion(upgrade, limits.NewestStateVersion);
+        var state = StateMachine.Apply(MembershipState.Founded(ClusterId), 1, Term, new ReadOnlySequence<byte>(upgrade.WrittenMemory)).State;
+        foreach (var index in Enumerable.Range(2, bytes / limits.ValueBytesMax))
+            state = Apply(state, index, new SetValue(Scope.Cluster, $"v{index}", ValueContent.FromBytes(RandomBytes(index, limits.ValueBytesMax))));
         return state;
     }
 
     /// <summary>Applies entries until the applied index is <paramref name="index"/>.</summary>
     public static MembershipState Extend(MembershipState state, int index)
     {
-        for (var i = (int)state.AppliedIndex + 1; i <= index; i++) state = StateMachine.Apply(state, i, Term, EntryOf([i])).State;
+        for (var i = (int)state.AppliedIndex + 1; i <= index; i++) state = Apply(state, i, new RegisterNode(new PublicKey(RandomBytes(i, PublicKey.Length))));
         return state;
     }
 
-    private static ReadOnlySequence<byte> EntryOf(IEnumerable<int> nodes)
+    private static MembershipState Apply(MembershipState state, int index, Mutation mutation)
     {
-        var registrations = nodes.Select(i => new Proposal(new(7, (ulong)i), default, Actor.Admin(), new RegisterNode(KeyOf(i)))
-        {
-            Settled = (ulong)i - 1,
-        }).ToArray();
+        var proposal = new Proposal(new(7, (ulong)index), default, Actor.Admin(), mutation) { Settled = (ulong)index - 1 };
         var entry = new ArrayBufferWriter<byte>();
-        EntryFormat.Write(entry, 1_700_000_000_000 + (long)registrations[0].RequestId.Sequence, [.. registrations.Select(registration => registration.Encode())]);
-        return new(entry.WrittenMemory);
+        EntryFormat.Write(entry, 1_700_000_000_000 + index, [proposal.Encode()]);
+        return StateMachine.Apply(state, index, Term, new ReadOnlySequence<byte>(entry.WrittenMemory)).State;
     }
 
-    private static PublicKey KeyOf(int i)
+    private static byte[] RandomBytes(int seed, int length)
     {
-        // Random bytes do not compress, so a state with many nodes gives a file of many chunks.
-        var bytes = new byte[PublicKey.Length];
-        new Random(i).NextBytes(bytes);
-        return new(bytes);
+        var bytes = new byte[length];
+        new Random(seed).NextBytes(bytes);
+        return bytes;
     }
 }

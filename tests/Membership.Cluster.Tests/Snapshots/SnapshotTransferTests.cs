@@ -6,12 +6,13 @@ using Xunit;
 
 namespace Membership.Cluster.Tests.Snapshots;
 
+// One test attaches strace to this process.
 [Collection(Alone.Name)]
 public sealed class SnapshotTransferTests : IDisposable
 {
-    // 60 000 nodes with random keys give more than three chunks.
-    private const int Nodes = 60_000;
-    private static readonly Lazy<State.MembershipState> large = new(() => SampleStates.OfNodes(Nodes));
+    // Two full chunks and part of a third.
+    private const int Bytes = PeerCallHandler.ChunkBytesMax * 5 / 2;
+    private static readonly Lazy<State.MembershipState> large = new(() => SampleStates.OfSize(Bytes));
 
     private readonly TestFolder _folder = new();
     private readonly SnapshotStore _sender;

@@ -44,7 +44,7 @@ internal static class Changes
     {
         var steps = Limits.Production.TransactionStepsMax;
         var changes = new RunTransaction([.. Enumerable.Range(0, steps).Select(i => new TransactionStep(new SetValue(Scope.Cluster, "v", $"{i}")))]);
-        for (var events = 0; events <= Limits.Production.ValueEventsMax + steps; events += steps) await replica.ChangeAsync(changes);
+        for (var events = 0; events <= replica.Limits.ValueEventsMax + steps; events += steps) await replica.ChangeAsync(changes);
     }
 
     private static Outcome Ok(Outcome outcome)

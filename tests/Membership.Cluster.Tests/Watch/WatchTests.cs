@@ -137,6 +137,7 @@ public sealed class WatchTests(ITestOutputHelper output) : IDisposable
     public async Task A_watch_during_a_snapshot_install_reports_events_beyond_the_trails_as_lost_and_recovers()
     {
         await using var group = Group();
+        group.Configure += options => options.Limits = options.Limits with { ValueEventsMax = 100 };
         await group.StartAllAsync();
         var (leader, behind) = (await group.LeaderAsync(), await group.FollowerAsync());
         var (watched, id) = (new WatchedState(), behind.Status.ReplicaId);

@@ -10,7 +10,8 @@ public sealed class MassExpiryTests
     [Fact]
     public async Task A_peer_stream_is_woken_although_no_event_of_its_network_has_appeared()
     {
-        await using var cluster = await MembershipTestCluster.StartAsync(1, new() { ConfigureReplica = options => options.Limits = new() { ExpiredMax = 1 } });
+        await using var cluster = await MembershipTestCluster.StartAsync(
+            1, new() { ConfigureReplica = options => options.Limits = options.Limits with { ExpiredMax = 1 } });
         var (admin, nodes) = (cluster.Client, await cluster.AddNodesAsync(20));
         var (owner, laptop) = (nodes[0], nodes[1]);
         var runners = (await admin.CreateNetworkAsync(new() { Creator = owner, Name = "runners" })).Require().Network;
