@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The second tier of tests: many processes, traced system calls.
+# The slow tier of tests: many processes, traced system calls.
 
 # Tests play clients in other languages by openssl and npm, and hold the writes of a replica by strace. They try the alerts by promtool, and run the
 # manual's settings for nginx and Caddy, and its SQL table on PostgreSQL.
@@ -14,5 +14,5 @@ command -v promtool >/dev/null || (cd artifacts/promtool && apt_get download pro
 compile build
 
 # The load of many tests takes all processor time that it gets, so more classes at once would only make each of them longer.
-step "second tier" tests --no-build --filter "Category=Slow&FullyQualifiedName!~SimulatorTests&FullyQualifiedName!~RollingUpgradeTests" \
+step "slow tier" tests --no-build --filter "Category=Slow&FullyQualifiedName!~SimulatorTests&FullyQualifiedName!~RollingUpgradeTests" \
   -- xUnit.MaxParallelThreads=2

@@ -33,3 +33,4 @@ jobs:
         with:
           dotnet-version: 10.0.x
       - run: dotnet test
+      - run: dotnet test --no-build -p:Extended=true

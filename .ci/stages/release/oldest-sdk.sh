@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The README's two commands and "dotnet pack" in a fresh clone, on the oldest SDK that global.json accepts.
+# The README's two commands, the extended tier and "dotnet pack" in a fresh clone, on the oldest SDK that global.json accepts.
 
 version=$(sed -n 's/.*"version": "\(.*\)".*/\1/p' global.json)
 sdk=$PWD/artifacts/sdk-$version
@@ -17,4 +17,5 @@ on_oldest_sdk() (
 
 check "sample on SDK $version" on_oldest_sdk timeout 900 dotnet run --project samples/ThreeNodeCluster -- --exit
 step "tests on SDK $version" on_oldest_sdk tests
+step "extended tier on SDK $version" on_oldest_sdk tests --no-build -p:Extended=true
 check "pack on SDK $version" on_oldest_sdk dotnet pack --nologo -v q

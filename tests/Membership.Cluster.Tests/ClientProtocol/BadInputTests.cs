@@ -9,6 +9,7 @@ using static Membership.Cluster.Tests.ClientProtocol.WireClient;
 namespace Membership.Cluster.Tests.ClientProtocol;
 
 /// <summary>Requests that are too large or too many are refused at once with a specific code and do not affect other clients.</summary>
+[Trait("Category", "Extended")]
 public sealed class BadInputTests(ITestOutputHelper output)
 {
     private const int FrameBytesMax = 4 << 20;

@@ -9,6 +9,7 @@ using static Membership.Cluster.Tests.ClientProtocol.WireClient;
 namespace Membership.Cluster.Tests.ClientProtocol;
 
 /// <summary>A leader without a connection to the others must refuse requests. Repeated requests are later applied exactly once.</summary>
+[Trait("Category", "Extended")]
 public sealed class CutOffLeaderTests(ITestOutputHelper output)
 {
     private const int Count = 10;

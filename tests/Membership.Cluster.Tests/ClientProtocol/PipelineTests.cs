@@ -9,6 +9,7 @@ using static Membership.Cluster.Tests.ClientProtocol.WireClient;
 namespace Membership.Cluster.Tests.ClientProtocol;
 
 /// <summary>Pipelined requests are decided in their order, and many of them share an entry.</summary>
+[Trait("Category", "Extended")]
 public sealed class PipelineTests(ITestOutputHelper output)
 {
     private const int Ahead = 64;

@@ -6,6 +6,7 @@ using Xunit.Abstractions;
 
 namespace Membership.Cluster.Tests.ClusterChanges;
 
+[Trait("Category", "Extended")]
 public sealed class LeadershipTransferTests(ITestOutputHelper output)
 {
     [Fact]

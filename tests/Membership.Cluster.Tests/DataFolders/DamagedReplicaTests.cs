@@ -16,6 +16,7 @@ namespace Membership.Cluster.Tests.DataFolders;
 /// Damages every file in the folder of a real replica in every way. The replica starts with everything that it acknowledged, or it refuses to start
 /// and names the file and the remedy.
 /// </summary>
+[Trait("Category", "Extended")]
 public sealed class DamagedReplicaTests(ITestOutputHelper output) : IDisposable
 {
     private static readonly byte[] Document = Encoding.UTF8.GetBytes($"{{\"version\":1,\"rules\":[{{}}],\"x\":\"{new string('y', 50_000)}\"}}");

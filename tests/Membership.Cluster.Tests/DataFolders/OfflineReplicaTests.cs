@@ -7,6 +7,7 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.DataFolders;
 
 /// <summary>Reads a data folder while no replica runs on it, without changing anything.</summary>
+[Trait("Category", "Extended")]
 public sealed class OfflineReplicaTests(ITestOutputHelper output)
 {
     [Fact]

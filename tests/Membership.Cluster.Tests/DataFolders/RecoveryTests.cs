@@ -10,6 +10,7 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.DataFolders;
 
 /// <summary>A new cluster is made from the data of one surviving replica. After a kill at any step, the same call completes the work.</summary>
+[Trait("Category", "Extended")]
 public sealed class RecoveryTests(ITestOutputHelper output)
 {
     private static readonly string[] Former = ["meta", "configuration", "log", "log-begun"];

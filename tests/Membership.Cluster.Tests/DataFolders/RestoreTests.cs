@@ -8,6 +8,7 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.DataFolders;
 
 /// <summary>A new cluster is made from a backup.</summary>
+[Trait("Category", "Extended")]
 public sealed class RestoreTests(ITestOutputHelper output) : IDisposable
 {
     private readonly TestFolder folder = new();

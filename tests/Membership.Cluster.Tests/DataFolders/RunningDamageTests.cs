@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.DataFolders;
 
 /// <summary>A leader replaces files that are damaged while it runs, so that a follower that needs them catches up.</summary>
+[Trait("Category", "Extended")]
 public sealed class RunningDamageTests(ITestOutputHelper output)
 {
     private const int FileDamaged = 138;

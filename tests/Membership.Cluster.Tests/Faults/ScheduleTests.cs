@@ -5,6 +5,7 @@ namespace Membership.Cluster.Tests.Faults;
 
 /// <summary>Runs the simulator's fixed schedules. All groups share one process, because its start takes longer than a group.</summary>
 /// <remarks>Each test has the name of its class of schedules, so that <c>--filter</c> finds it.</remarks>
+[Trait("Category", "Extended")]
 public sealed class ScheduleTests
 {
     private static readonly Lazy<Task<(int ExitCode, string[] Lines)>> Run = new(() => SimulatorTests.StartAsync("schedules", 1, 1));

@@ -6,6 +6,7 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.Faults;
 
 /// <summary>Runs the simulator. It needs a process of its own, because its thread pool has one thread.</summary>
+[Trait("Category", "Extended")]
 public sealed class SimulatorTests(ITestOutputHelper output)
 {
     private const int Seeds = 500;

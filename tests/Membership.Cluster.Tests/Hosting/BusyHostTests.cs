@@ -7,6 +7,7 @@ using Xunit;
 namespace Membership.Cluster.Tests.Hosting;
 
 /// <summary>A host that blocks the threads of the pool.</summary>
+[Trait("Category", "Extended")]
 public sealed class BusyHostTests
 {
     [Fact]

@@ -11,6 +11,7 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.Jobs;
 
 /// <summary>A former leader cannot make a fenced change.</summary>
+[Trait("Category", "Extended")]
 public sealed class FenceTests(ITestOutputHelper output)
 {
     [Fact]

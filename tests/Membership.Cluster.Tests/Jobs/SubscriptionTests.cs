@@ -9,6 +9,7 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.Jobs;
 
 /// <summary>Subscriptions with a failing or slow receiver.</summary>
+[Trait("Category", "Extended")]
 public sealed class SubscriptionTests(ITestOutputHelper output)
 {
     [Fact]

@@ -10,6 +10,7 @@ namespace Membership.Cluster.Tests.Log;
 /// A log with damaged files opens completely or not at all: it never loses entries. An interrupted write is not damage, so the log opens with
 /// everything that was on disk before it.
 /// </summary>
+[Trait("Category", "Extended")]
 public sealed class DamagedLogTests(ITestOutputHelper output) : IAsyncLifetime, IDisposable
 {
     private const int SegmentBytes = 8 << 10;

@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Membership.Cluster.Tests.Processes;
 
-/// <summary>The main guarantees on real processes, sockets, timers and disks. The other tests of this folder are longer, and run in the second tier.</summary>
+/// <summary>The main guarantees on real processes, sockets, timers and disks. The other tests of this folder are longer, and run in the slow tier.</summary>
 public sealed class FailoverTests
 {
     private const int Workers = 16;

@@ -7,6 +7,7 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.Readers;
 
 /// <summary>A reader gets the right state from snapshots, from large entries and by a repair. It stops when the cluster has lost its entries.</summary>
+[Trait("Category", "Extended")]
 public sealed class ReaderCopyTests(ITestOutputHelper output)
 {
     [Fact]

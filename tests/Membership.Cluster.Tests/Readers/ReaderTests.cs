@@ -8,6 +8,7 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.Readers;
 
 /// <summary>A reader copies the log, serves reads and watches, and forwards changes.</summary>
+[Trait("Category", "Extended")]
 public sealed class ReaderTests(ITestOutputHelper output)
 {
     [Fact]

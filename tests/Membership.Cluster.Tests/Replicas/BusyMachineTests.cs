@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 
 namespace Membership.Cluster.Tests.Replicas;
 
-/// <summary>Replicas on a machine without spare processor time. The load would disturb every other test, so this one runs only in the third tier.</summary>
+/// <summary>Replicas on a machine without spare processor time. The load would disturb every other test, so this one runs only nightly.</summary>
 [Trait("Category", "Nightly")]
 [Collection(Alone.Name)]
 public sealed class BusyMachineTests(ITestOutputHelper output)

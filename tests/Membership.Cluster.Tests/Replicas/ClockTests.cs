@@ -7,6 +7,7 @@ using Xunit.Abstractions;
 
 namespace Membership.Cluster.Tests.Replicas;
 
+[Trait("Category", "Extended")]
 public sealed class ClockTests(ITestOutputHelper output)
 {
     private const double YearMinutes = 365 * 24 * 60;

@@ -11,6 +11,7 @@ namespace Membership.Cluster.Tests.Replicas;
 /// <summary>
 /// Replicas with different states detect the difference at the next checkpoint. The minority serves nothing until its state is rebuilt.
 /// </summary>
+[Trait("Category", "Extended")]
 public sealed class DivergenceTests(ITestOutputHelper output)
 {
     private const int Entries = 20;

@@ -11,6 +11,7 @@ using Xunit.Abstractions;
 
 namespace Membership.Cluster.Tests.Replicas;
 
+[Trait("Category", "Extended")]
 public sealed class FaultTests(ITestOutputHelper output)
 {
     [Fact]

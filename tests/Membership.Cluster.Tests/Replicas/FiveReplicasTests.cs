@@ -8,6 +8,7 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.Replicas;
 
 /// <summary>Five voters serve while any two of them are down.</summary>
+[Trait("Category", "Extended")]
 public sealed class FiveReplicasTests(ITestOutputHelper output)
 {
     [Fact]

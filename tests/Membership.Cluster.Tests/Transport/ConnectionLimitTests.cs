@@ -7,6 +7,7 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.Transport;
 
 /// <summary>Strangers and readers cannot take the places of the voters, with one address or with two.</summary>
+[Trait("Category", "Extended")]
 public sealed class ConnectionLimitTests(ITestOutputHelper output)
 {
     private const int Places = 12;

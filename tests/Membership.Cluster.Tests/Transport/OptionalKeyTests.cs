@@ -7,6 +7,7 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.Transport;
 
 /// <summary>A host proves its secret without requiring it, so it can share a cluster with servers or with older hosts, which have no key.</summary>
+[Trait("Category", "Extended")]
 public sealed class OptionalKeyTests(ITestOutputHelper output)
 {
     private static readonly byte[] Key = RandomNumberGenerator.GetBytes(32);

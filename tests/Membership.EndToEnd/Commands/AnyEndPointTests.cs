@@ -6,6 +6,7 @@ using Xunit;
 namespace Membership.EndToEnd.Commands;
 
 /// <summary>The client finds the other replicas from any endpoint.</summary>
+[Trait("Category", "Extended")]
 public sealed class AnyEndPointTests
 {
     private static readonly string[] Voters = ["a", "b", "c"];

@@ -5,6 +5,7 @@ using Xunit;
 namespace Membership.EndToEnd.Commands;
 
 /// <summary>Without a leader, stale reads work, and other commands end in time with advice.</summary>
+[Trait("Category", "Extended")]
 public sealed class NoLeaderTests
 {
     [Fact]

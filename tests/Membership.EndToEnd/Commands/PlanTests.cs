@@ -6,6 +6,7 @@ using Xunit;
 namespace Membership.EndToEnd.Commands;
 
 /// <summary>A plan with <c>--prune</c> concerns all networks, so these tests have a cluster of their own.</summary>
+[Trait("Category", "Extended")]
 public sealed class PlanTests(RunningCluster cluster) : IClassFixture<RunningCluster>
 {
     [Fact]

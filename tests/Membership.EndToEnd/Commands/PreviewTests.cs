@@ -5,6 +5,7 @@ using Xunit;
 namespace Membership.EndToEnd.Commands;
 
 /// <summary>Risky commands show what they will do, and their errors name the cause.</summary>
+[Trait("Category", "Extended")]
 public sealed class PreviewTests(RunningCluster cluster) : IClassFixture<RunningCluster>
 {
     public static TheoryData<string, string, string> Departures()

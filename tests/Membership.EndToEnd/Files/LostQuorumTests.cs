@@ -11,6 +11,7 @@ using Xunit.Abstractions;
 namespace Membership.EndToEnd.Files;
 
 /// <summary>Recovers a cluster after two of three data folders are lost.</summary>
+[Trait("Category", "Extended")]
 public sealed class LostQuorumTests(ITestOutputHelper output)
 {
     private const int Callers = 8;

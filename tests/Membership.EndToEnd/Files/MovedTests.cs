@@ -5,6 +5,7 @@ using Xunit;
 namespace Membership.EndToEnd.Files;
 
 /// <summary>Moves all replicas of a cluster to new addresses.</summary>
+[Trait("Category", "Extended")]
 public sealed class MovedTests
 {
     private const string Key = "jatIj3WJBo+9fQ33+rVj6kUTmH+xiq+FXpsGjQcxyh4=";

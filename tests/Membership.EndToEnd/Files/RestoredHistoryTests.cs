@@ -9,6 +9,7 @@ namespace Membership.EndToEnd.Files;
 
 /// <summary>A restore keeps the tokens valid, issues no id twice, and tells watchers about the other history.</summary>
 [Collection(RunningCluster.Name)]
+[Trait("Category", "Extended")]
 public sealed class RestoredHistoryTests(RunningCluster cluster)
 {
     [Fact]

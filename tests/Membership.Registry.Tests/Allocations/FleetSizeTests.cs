@@ -5,6 +5,7 @@ using Membership.TestSupport.Catalogue;
 namespace Membership.Registry.Tests.Allocations;
 
 /// <summary>A request allocates about as much in a large fleet as in a small one, unless it has an exemption.</summary>
+[Trait("Category", "Extended")]
 public sealed class FleetSizeTests
 {
     private const int Small = 100;

@@ -4,6 +4,7 @@ using Membership.Client;
 namespace Membership.Registry.Tests.Client;
 
 /// <summary>Writes that a caller starts without awaiting each one. A scripted replica advances the clock for each write that it serves.</summary>
+[Trait("Category", "Extended")]
 public sealed class BatchTests
 {
     private const int Writes = 3 * ClientSession.WindowMax;

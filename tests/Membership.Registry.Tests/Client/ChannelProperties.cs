@@ -8,6 +8,7 @@ using Membership.Registry.Tests.Handlers;
 namespace Membership.Registry.Tests.Client;
 
 /// <summary>The typed channel within a process and the channel of JSON over TCP give the same results.</summary>
+[Trait("Category", "Extended")]
 public sealed class ChannelProperties
 {
     // The status describes one replica, and a repetition needs an outcome. The watch has its own part below.

@@ -6,6 +6,7 @@ using Membership.Testing;
 namespace Membership.Registry.Tests.Client;
 
 /// <summary>Each case builds a random network, exports it, changes it with individual commands, and rolls back by applying the export.</summary>
+[Trait("Category", "Extended")]
 public sealed class ExportProperties : IAsyncLifetime
 {
     private static readonly NodeId[] Nodes = [.. Enumerable.Range(1, 5).Select(id => new NodeId((uint)id))];

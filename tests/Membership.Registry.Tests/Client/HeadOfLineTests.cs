@@ -3,6 +3,7 @@ using Membership.Client;
 namespace Membership.Registry.Tests.Client;
 
 /// <summary>A throttled call delays no other caller of its client, and a timeout includes the wait for a request id.</summary>
+[Trait("Category", "Extended")]
 public sealed class HeadOfLineTests
 {
     private const int Calls = ClientSession.WindowMax + 100;

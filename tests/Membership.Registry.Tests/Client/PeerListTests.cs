@@ -9,6 +9,7 @@ using Membership.Registry.Tests.Handlers;
 namespace Membership.Registry.Tests.Client;
 
 /// <summary>The reaction of a list of peers to each failure, and the differences that it reports.</summary>
+[Trait("Category", "Extended")]
 public sealed class PeerListTests
 {
     private static readonly Code[] EndsOfAccess = [Code.NodeNotFound, Code.UnknownSigner, Code.NotAMember, Code.NetworkNotFound, Code.StaleCredential];

@@ -4,6 +4,7 @@ using Membership.Testing;
 namespace Membership.Registry.Tests.Client;
 
 /// <summary>A plan in parts is validated as a whole, and can be interrupted.</summary>
+[Trait("Category", "Extended")]
 public sealed class PlanPartTests : IAsyncLifetime
 {
     private const int StepsMax = 2;

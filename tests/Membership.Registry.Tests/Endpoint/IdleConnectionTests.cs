@@ -9,6 +9,7 @@ namespace Membership.Registry.Tests.Endpoint;
 /// <remarks>The memory is measured for the whole process, so no other test runs at the same time.</remarks>
 [Collection(nameof(IdleConnectionTests))]
 [CollectionDefinition(nameof(IdleConnectionTests), DisableParallelization = true)]
+[Trait("Category", "Extended")]
 public sealed class IdleConnectionTests
 {
     private const int Many = 4_000;

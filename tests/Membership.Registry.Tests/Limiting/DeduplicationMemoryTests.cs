@@ -6,6 +6,7 @@ using Membership.State;
 namespace Membership.Registry.Tests.Limiting;
 
 /// <summary>Renewals and completed requests leave the deduplication memory to new requests.</summary>
+[Trait("Category", "Extended")]
 public sealed class DeduplicationMemoryTests : IAsyncLifetime
 {
     private ReplicaHost _host = null!;

@@ -6,6 +6,7 @@ using Xunit.Abstractions;
 namespace Membership.Registry.Tests.Limiting;
 
 /// <summary>An admin and a second tenant keep succeeding beside any requests of one tenant and strangers, and the memory stays within its bound.</summary>
+[Trait("Category", "Extended")]
 public sealed class IsolationProperties(ITestOutputHelper output)
 {
     // A flood takes about a second, so only a longer run has many.

@@ -13,6 +13,7 @@ namespace Membership.Registry.Tests.Limiting;
 
 /// <summary>Every limit holds at every entrance. The limits and the entrances come from the code, so a new one fails until it has a row here.</summary>
 [Collection(SharedReplicaCollection.Name)]
+[Trait("Category", "Extended")]
 public sealed class LimitTableTests(SharedReplica shared)
 {
     private static readonly WireOptions Usual = new() { EndPoint = new(IPAddress.Loopback, 0) };

@@ -3,6 +3,7 @@ using Xunit.Abstractions;
 namespace Membership.Registry.Tests.Limiting;
 
 /// <summary>An <see cref="OrdinaryDay"/> passes. <c>MEMBERSHIP_MACHINES</c> (a multiple of 10, from 70 on) and <c>MEMBERSHIP_HOURS</c> set its size.</summary>
+[Trait("Category", "Extended")]
 public sealed class OrdinaryDayTests(ITestOutputHelper output)
 {
     private const int FewMachines = 70;

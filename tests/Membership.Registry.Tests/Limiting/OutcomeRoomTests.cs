@@ -12,6 +12,7 @@ using static Membership.Registry.Tests.Handlers.RegistryClient;
 namespace Membership.Registry.Tests.Limiting;
 
 /// <summary>A caller without room for outcomes learns how long to wait, and the operator is warned before the room is full.</summary>
+[Trait("Category", "Extended")]
 public sealed class OutcomeRoomTests
 {
     private const string Token = "the-token-of-the-network";

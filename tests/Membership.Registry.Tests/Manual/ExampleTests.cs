@@ -6,6 +6,7 @@ using Microsoft.Data.Sqlite;
 namespace Membership.Registry.Tests.Manual;
 
 /// <summary>Runs the examples of the embedder's manual on a real replica. <c>Examples.targets</c> compiles them from the pages.</summary>
+[Trait("Category", "Extended")]
 public sealed partial class ExampleTests : IDisposable
 {
     private static readonly string Folder = Path.Combine(SourceTree.Root, "src", "docs", "embed");

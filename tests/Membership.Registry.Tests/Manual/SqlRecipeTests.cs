@@ -10,6 +10,7 @@ using Microsoft.Extensions.Hosting;
 namespace Membership.Registry.Tests.Manual;
 
 /// <summary>The manual's recipe keeps a table of SQLite equal to the state.</summary>
+[Trait("Category", "Extended")]
 public sealed class SqlRecipeTests : IAsyncLifetime
 {
     private const string Name = SqlRecipe.Subscription;

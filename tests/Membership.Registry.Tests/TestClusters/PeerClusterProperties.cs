@@ -9,6 +9,7 @@ using Membership.Testing.FsCheck;
 namespace Membership.Registry.Tests.TestClusters;
 
 /// <summary>Lists of peers at every replica follow a generated history, while replicas are killed, cut off and sent snapshots.</summary>
+[Trait("Category", "Extended")]
 public sealed class PeerClusterProperties
 {
     // The opening of a history registers these nodes first.

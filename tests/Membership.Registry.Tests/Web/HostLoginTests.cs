@@ -14,6 +14,7 @@ using static Membership.Registry.Tests.Web.SignedService;
 namespace Membership.Registry.Tests.Web;
 
 /// <summary>The library's routes and the host's own routes, for each kind of login and each order of the schemes.</summary>
+[Trait("Category", "Extended")]
 public sealed class HostLoginTests : IAsyncLifetime
 {
     private const string Cookies = "Cookies";

@@ -17,6 +17,7 @@ using static Membership.Registry.Tests.Web.SignedService;
 namespace Membership.Registry.Tests.Web;
 
 /// <summary>The library's routes behind the middleware and the policies of a host.</summary>
+[Trait("Category", "Extended")]
 public sealed class HostPipelineTests : IAsyncLifetime
 {
     private const string Cookies = "Cookies";

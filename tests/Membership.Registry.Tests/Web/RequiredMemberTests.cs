@@ -12,6 +12,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Membership.Registry.Tests.Web;
 
 /// <summary>Streams on routes that require a membership.</summary>
+[Trait("Category", "Extended")]
 public sealed class RequiredMemberTests
 {
     private const string Approved = "approved";

@@ -18,6 +18,7 @@ using static Membership.Registry.Tests.Web.SignedService;
 namespace Membership.Registry.Tests.Web;
 
 /// <summary>The forms of RFC 9421 that other signers send, and the addresses that proxies pass on.</summary>
+[Trait("Category", "Extended")]
 public sealed class SignatureFormTests
 {
     private const string Covered = "\"@method\" \"@authority\" \"@path\" \"content-digest\"";

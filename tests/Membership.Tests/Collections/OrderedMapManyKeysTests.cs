@@ -9,6 +9,7 @@ using Xunit.Abstractions;
 namespace Membership.Tests.Collections;
 
 /// <summary>Tests maps that are built from many keys, lookups of several keys, and the order of packed keys.</summary>
+[Trait("Category", "Extended")]
 public sealed class OrderedMapManyKeysTests(ITestOutputHelper output) : SeededProperties(output)
 {
     [SeededProperty(200)]

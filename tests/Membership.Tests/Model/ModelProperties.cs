@@ -8,6 +8,7 @@ using Xunit.Abstractions;
 namespace Membership.Tests.Model;
 
 /// <summary>Applies generated logs to the model and to the real state machine, and compares both after every entry.</summary>
+[Trait("Category", "Extended")]
 public sealed class ModelProperties(ITestOutputHelper output) : SeededProperties(output)
 {
     [Fact]

@@ -1,11 +1,13 @@
 using FsCheck;
 using FsCheck.Fluent;
 using Membership.State;
+using Xunit;
 using Xunit.Abstractions;
 
 namespace Membership.Tests.Properties;
 
 /// <summary>Access ends, although its holder tries to keep it.</summary>
+[Trait("Category", "Extended")]
 public sealed class AccessEndsProperties(ITestOutputHelper output) : SeededProperties(output)
 {
     [SeededProperty(400)]

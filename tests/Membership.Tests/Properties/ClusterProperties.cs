@@ -9,6 +9,7 @@ using Xunit.Abstractions;
 namespace Membership.Tests.Properties;
 
 /// <summary>Three whole replicas on a network in memory.</summary>
+[Trait("Category", "Extended")]
 public sealed class ClusterProperties(ITestOutputHelper output) : SeededProperties(output)
 {
     [SeededProperty(3, cost: 40)]

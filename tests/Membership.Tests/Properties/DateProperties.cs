@@ -12,6 +12,7 @@ using Xunit.Abstractions;
 namespace Membership.Tests.Properties;
 
 /// <summary>A fixed expiry is a date, through outages and leaps of the clock. Only leases get a grace period.</summary>
+[Trait("Category", "Extended")]
 public sealed partial class DateProperties(ITestOutputHelper output) : HistoryProperties(output)
 {
     private static readonly Subject Outages = new(40, Generators.Mix(

@@ -11,6 +11,7 @@ using Xunit.Abstractions;
 
 namespace Membership.Tests.Properties;
 
+[Trait("Category", "Extended")]
 public sealed class DeterminismProperties(ITestOutputHelper output) : HistoryProperties(output)
 {
     // The numbers of mutations in the entries of one time. The list is used in a circle.

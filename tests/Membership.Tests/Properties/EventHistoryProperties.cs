@@ -13,6 +13,7 @@ using Xunit.Abstractions;
 namespace Membership.Tests.Properties;
 
 /// <summary>After a restart or a snapshot, watchers get the events that <see cref="EventHistory"/> reads from the two trails.</summary>
+[Trait("Category", "Extended")]
 public sealed class EventHistoryProperties(ITestOutputHelper output) : HistoryProperties(output)
 {
     private static readonly Arbitrary<(int Audit, int Values)> Trails =

@@ -8,6 +8,7 @@ using Xunit.Abstractions;
 
 namespace Membership.Tests.Properties;
 
+[Trait("Category", "Extended")]
 public sealed class ExactlyOnceProperties(ITestOutputHelper output) : HistoryProperties(output)
 {
     private static readonly Arbitrary<History> OfCredentials = Histories.Of(new(25, Generators.Mix(

@@ -10,6 +10,7 @@ using Xunit.Abstractions;
 namespace Membership.Tests.Properties;
 
 /// <summary>The sweep of these logs is often behind. A state after a complete sweep shows what callers must see meanwhile.</summary>
+[Trait("Category", "Extended")]
 public sealed class ExpiryProperties(ITestOutputHelper output) : LifetimeProperties(output)
 {
     [SeededProperty(20)]

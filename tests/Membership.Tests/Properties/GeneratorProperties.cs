@@ -9,6 +9,7 @@ using Xunit.Abstractions;
 namespace Membership.Tests.Properties;
 
 /// <summary>The generators cover every mutation.</summary>
+[Trait("Category", "Extended")]
 public sealed class GeneratorProperties(ITestOutputHelper output) : HistoryProperties(output)
 {
     [Fact]

@@ -10,6 +10,7 @@ using Xunit.Abstractions;
 
 namespace Membership.Tests.Properties;
 
+[Trait("Category", "Extended")]
 public sealed class JoinProperties(ITestOutputHelper output) : LifetimeProperties(output)
 {
     [SeededProperty(40)]

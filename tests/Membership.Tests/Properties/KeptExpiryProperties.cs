@@ -8,6 +8,7 @@ using Act = Membership.Tests.Properties.Contractor.Act;
 namespace Membership.Tests.Properties;
 
 /// <summary>An expiry that an admin has set holds, however the machine departs and whichever join key it returns with.</summary>
+[Trait("Category", "Extended")]
 public sealed class KeptExpiryProperties(ITestOutputHelper output) : SeededProperties(output)
 {
     private const int Length = 80;

@@ -11,6 +11,7 @@ using Xunit.Abstractions;
 namespace Membership.Tests.Properties;
 
 /// <summary>A program that follows <see cref="MemberChanges.ChangedMembers"/>, or the manual's list of events, misses no change of a member.</summary>
+[Trait("Category", "Extended")]
 public sealed partial class MemberChangeProperties(ITestOutputHelper output) : HistoryProperties(output)
 {
     private static readonly string[] Listed = ReadListedActions();

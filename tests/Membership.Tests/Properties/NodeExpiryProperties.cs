@@ -11,6 +11,7 @@ using Xunit.Abstractions;
 namespace Membership.Tests.Properties;
 
 /// <summary>The expiry and the lease of a node are the lifetime of a machine. They act when they pass, and not before.</summary>
+[Trait("Category", "Extended")]
 public sealed class NodeExpiryProperties(ITestOutputHelper output) : HistoryProperties(output)
 {
     private const uint Year = 365 * 86_400;

@@ -14,6 +14,7 @@ using Step = Membership.Testing.FsCheck.Step;
 namespace Membership.Tests.Properties;
 
 /// <summary>Each node follows its peers through a history. The expected lists come from <see cref="PeerDefinition"/> and the queries for values.</summary>
+[Trait("Category", "Extended")]
 public sealed class PeerProperties(ITestOutputHelper output) : HistoryProperties(output)
 {
     private static readonly ImmutableArray<string> Names = ["host", "note"];

@@ -8,6 +8,7 @@ using Xunit.Abstractions;
 namespace Membership.Tests.Properties;
 
 /// <summary>Each case applies a description to the registry that the earlier cases have left.</summary>
+[Trait("Category", "Extended")]
 public sealed class PlanProperties(ITestOutputHelper output) : SeededProperties(output), IAsyncLifetime
 {
     private const int Nodes = 6;

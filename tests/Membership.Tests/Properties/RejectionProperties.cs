@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 
 namespace Membership.Tests.Properties;
 
+[Trait("Category", "Extended")]
 public sealed class RejectionProperties(ITestOutputHelper output) : HistoryProperties(output)
 {
     // The state machine decides most of these rejections late, when it has already read the records that the command would change.

@@ -9,6 +9,7 @@ namespace Membership.Tests.Properties;
 
 /// <summary>Ordinary use has the same results as in each earlier release, except for the differences that the manual lists.</summary>
 /// <remarks>From release 0.8.0 on, not even a listed difference may widen access.</remarks>
+[Trait("Category", "Extended")]
 public sealed class ReleaseProperties(ITestOutputHelper output) : SeededProperties(output)
 {
     // No release had one of these state versions as its newest.

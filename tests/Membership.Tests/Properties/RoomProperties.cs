@@ -9,6 +9,7 @@ using Xunit.Abstractions;
 namespace Membership.Tests.Properties;
 
 /// <summary>One account counts the bytes of all records, and a full state refuses only to grow.</summary>
+[Trait("Category", "Extended")]
 public sealed class RoomProperties(ITestOutputHelper output) : HistoryProperties(output)
 {
     // The room of outcomes follows the limit, so the large value gives it room for some sessions. The clock stands still, and no sweep changes the size.

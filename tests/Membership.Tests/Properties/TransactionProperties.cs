@@ -8,6 +8,7 @@ using Xunit.Abstractions;
 
 namespace Membership.Tests.Properties;
 
+[Trait("Category", "Extended")]
 public sealed class TransactionProperties(ITestOutputHelper output) : HistoryProperties(output)
 {
     [SeededProperty(100)]

@@ -7,6 +7,7 @@ using Xunit;
 namespace Membership.Tests.State;
 
 /// <summary>Deferring the indexing of leases must bound the work of each entry, and must not change any result.</summary>
+[Trait("Category", "Extended")]
 public sealed class DeferredLeaseTests
 {
     private const int Networks = 4;

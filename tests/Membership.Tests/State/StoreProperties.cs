@@ -9,6 +9,7 @@ using Xunit.Abstractions;
 namespace Membership.Tests.State;
 
 /// <summary>The store changes states in place, and a snapshot rebuilds the indexes. Neither may change what a reader sees.</summary>
+[Trait("Category", "Extended")]
 public sealed class StoreProperties(ITestOutputHelper output) : SeededProperties(output)
 {
     [SeededProperty(15)]

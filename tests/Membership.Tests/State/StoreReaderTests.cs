@@ -8,6 +8,7 @@ namespace Membership.Tests.State;
 
 /// <summary>The store changes states in place. No reader may ever observe such a change.</summary>
 [Collection(nameof(Alone))]
+[Trait("Category", "Extended")]
 public sealed class StoreReaderTests(ITestOutputHelper output)
 {
     private const int Readers = 3;

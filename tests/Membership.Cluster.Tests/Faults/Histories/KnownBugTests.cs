@@ -4,6 +4,7 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.Faults.Histories;
 
 /// <summary>The checker finds each kind of bug in the replies of a registry that has it, and nothing in a correct one.</summary>
+[Trait("Category", "Extended")]
 public sealed class KnownBugTests(ITestOutputHelper output)
 {
     private const int ClientCount = 5;
