@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.ClientProtocol;
 
 /// <summary>Changes that one client starts in order take effect in that order.</summary>
+[Trait("Category", "Extended")]
 public sealed class ChangeOrderTests(ITestOutputHelper output)
 {
     [Theory]

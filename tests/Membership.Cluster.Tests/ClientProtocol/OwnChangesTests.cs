@@ -7,6 +7,7 @@ using static Membership.Cluster.Tests.ClientProtocol.WireClient;
 namespace Membership.Cluster.Tests.ClientProtocol;
 
 /// <summary>A client pipelines a change and a query through a follower. The query must see the change.</summary>
+[Trait("Category", "Extended")]
 public sealed class OwnChangesTests(ITestOutputHelper output)
 {
     private const int Rounds = 30;

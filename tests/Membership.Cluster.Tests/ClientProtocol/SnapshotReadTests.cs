@@ -11,6 +11,7 @@ using static Membership.Cluster.Tests.ClientProtocol.WireClient;
 namespace Membership.Cluster.Tests.ClientProtocol;
 
 /// <summary>Backups over the client protocol.</summary>
+[Trait("Category", "Extended")]
 public sealed class SnapshotReadTests(ITestOutputHelper output)
 {
     private const int PieceBytes = 700;

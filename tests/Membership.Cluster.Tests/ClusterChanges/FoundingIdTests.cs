@@ -11,6 +11,7 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.ClusterChanges;
 
 /// <summary>Two clusters with the same id and key never mix.</summary>
+[Trait("Category", "Extended")]
 public sealed class FoundingIdTests(ITestOutputHelper output)
 {
     private const string Refusal = "another cluster with the same id";

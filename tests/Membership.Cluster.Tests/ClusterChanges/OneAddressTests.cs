@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.ClusterChanges;
 
 /// <summary>One port serves Raft and the peer channel.</summary>
+[Trait("Category", "Extended")]
 public sealed class OneAddressTests(ITestOutputHelper output)
 {
     [Fact]

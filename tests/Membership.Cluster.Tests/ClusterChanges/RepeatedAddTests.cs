@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.ClusterChanges;
 
 /// <summary>A request to add a replica is repeated, and the entry of the earlier attempt is applied while the leader works on the repetition.</summary>
+[Trait("Category", "Extended")]
 public sealed class RepeatedAddTests(ITestOutputHelper output)
 {
     [Theory]

@@ -7,6 +7,7 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.ClusterChanges;
 
 /// <summary>The cluster survives the replacement of each of its first members without changes to options.</summary>
+[Trait("Category", "Extended")]
 public sealed class ReplacementTests(ITestOutputHelper output)
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(90);

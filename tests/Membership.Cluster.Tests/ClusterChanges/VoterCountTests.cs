@@ -6,6 +6,7 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.ClusterChanges;
 
 /// <summary>A cluster has up to five voters. More than three need state version 6.</summary>
+[Trait("Category", "Extended")]
 public sealed class VoterCountTests(ITestOutputHelper output)
 {
     private static readonly Limits Former = Limits.Production with { NewestStateVersion = 5 };

@@ -8,6 +8,7 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.DataFolders;
 
 /// <summary>Replicas restart at other addresses, and their cluster keeps its id.</summary>
+[Trait("Category", "Extended")]
 public sealed class AddressChangeTests(ITestOutputHelper output)
 {
     private const int HasMoved = 192;

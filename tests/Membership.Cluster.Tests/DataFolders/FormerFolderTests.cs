@@ -63,6 +63,7 @@ public sealed class FormerFolderTests(ITestOutputHelper output) : IDisposable
         Assert.Equal(_revision + 1, again.Replay().State.Revision);
     }
 
+    [Trait("Category", "Extended")]
     [Theory]
     [MemberData(nameof(Archives))]
     public async Task Offline_reading_changes_neither_the_folders_nor_the_backup(string name)

@@ -9,6 +9,7 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.Hosting;
 
 /// <summary>The metrics of replicas, as a listener receives them.</summary>
+[Trait("Category", "Extended")]
 public sealed class MetricsTests(ITestOutputHelper output)
 {
     private static readonly Dictionary<string, double> expected = new()

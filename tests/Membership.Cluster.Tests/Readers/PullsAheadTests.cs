@@ -8,6 +8,7 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.Readers;
 
 /// <summary>A distant reader sends pulls before it has the answers to the earlier ones.</summary>
+[Trait("Category", "Extended")]
 public sealed class PullsAheadTests(ITestOutputHelper output)
 {
 

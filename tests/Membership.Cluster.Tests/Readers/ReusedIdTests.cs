@@ -6,6 +6,7 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.Readers;
 
 /// <summary>A new reader has the id of a removed one.</summary>
+[Trait("Category", "Extended")]
 public sealed class ReusedIdTests(ITestOutputHelper output)
 {
     private const int SourceFails = 223;

@@ -4,6 +4,7 @@ using Xunit;
 namespace Membership.Cluster.Tests.Requests;
 
 /// <summary>One network with very many changes does not delay the others.</summary>
+[Trait("Category", "Extended")]
 public sealed class FairQueueTests
 {
     private static readonly Limits Limits = Limits.Production;

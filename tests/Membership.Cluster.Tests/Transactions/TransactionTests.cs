@@ -14,6 +14,7 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.Transactions;
 
 /// <summary>Transactions, dry runs and values on three replicas.</summary>
+[Trait("Category", "Extended")]
 public sealed class TransactionTests(ITestOutputHelper output)
 {
     private const int Steps = 40;

@@ -8,6 +8,7 @@ using Xunit;
 namespace Membership.Cluster.Tests.Transport;
 
 /// <summary>Certificate files in the forms in which authorities and their clients write and renew them.</summary>
+[Trait("Category", "Extended")]
 public sealed class CertificateFilesTests : IDisposable
 {
     private readonly TestFolder _folder = new();

@@ -7,6 +7,7 @@ using Xunit;
 
 namespace Membership.Cluster.Tests.Transport;
 
+[Trait("Category", "Extended")]
 public sealed class ReplicaAuthorityTests : IDisposable
 {
     private static readonly DateTimeOffset Now = DateTimeOffset.UtcNow;

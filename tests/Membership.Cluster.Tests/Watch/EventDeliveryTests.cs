@@ -8,6 +8,7 @@ using Xunit;
 namespace Membership.Cluster.Tests.Watch;
 
 /// <summary>Many consumers that wait for events at the same time.</summary>
+[Trait("Category", "Extended")]
 public sealed class EventDeliveryTests : IDisposable
 {
     private static readonly TimeSpan Long = Wait.Limit;

@@ -7,6 +7,7 @@ using Xunit;
 
 namespace Membership.Cluster.Tests.Watch;
 
+[Trait("Category", "Extended")]
 public sealed class EventRingTests
 {
     private const ulong RevisionMax = 2_000;

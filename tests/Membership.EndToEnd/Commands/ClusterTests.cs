@@ -6,6 +6,7 @@ using Xunit;
 namespace Membership.EndToEnd.Commands;
 
 /// <summary>Commands that change the replicas. An election can interrupt them at any time, so the tests repeat them.</summary>
+[Trait("Category", "Extended")]
 public sealed class ClusterTests(RunningCluster cluster) : IClassFixture<RunningCluster>
 {
     [Fact]

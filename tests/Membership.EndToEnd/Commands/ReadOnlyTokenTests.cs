@@ -6,6 +6,7 @@ using Xunit;
 
 namespace Membership.EndToEnd.Commands;
 
+[Trait("Category", "Extended")]
 public sealed class ReadOnlyTokenTests(RunningCluster cluster) : IClassFixture<RunningCluster>
 {
     [Fact]

@@ -6,6 +6,7 @@ using Xunit;
 namespace Membership.EndToEnd.Commands;
 
 /// <summary>Every command reports the cause of a TLS failure and the remedy.</summary>
+[Trait("Category", "Extended")]
 public sealed class TlsFailureTests
 {
     [Fact]

@@ -9,6 +9,7 @@ using Xunit;
 namespace Membership.EndToEnd.Replica;
 
 /// <summary>The replacement of the cluster's secret.</summary>
+[Trait("Category", "Extended")]
 public sealed class SecretTests
 {
     private const string Cluster = "ops";

@@ -5,6 +5,7 @@ using Membership.State;
 namespace Membership.Pilot.Tests.Import;
 
 /// <summary>Random edits of a file either give a valid state, or the one error that the import documents.</summary>
+[Trait("Category", "Extended")]
 public sealed class EditedFileTests
 {
     private const int Files = 200;

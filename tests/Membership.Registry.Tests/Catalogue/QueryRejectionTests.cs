@@ -13,6 +13,7 @@ namespace Membership.Registry.Tests.Catalogue;
 /// Node 1 owns the open network 1 and the closed network 2, which has peer rules. Node 2 is a plain member of both, and node 3 is a member of neither.
 /// Node 4 is a suspended member of network 1.
 /// </remarks>
+[Trait("Category", "Extended")]
 public sealed class QueryRejectionTests
 {
     private const string ReadOnlyToken = "the-read-only-token";

@@ -6,6 +6,7 @@ namespace Membership.Registry.Tests.Client;
 
 /// <summary>The peers of a node, embedded and remote. Each change has one update, because the test reads it before the next change.</summary>
 [Collection(SharedReplicaCollection.Name)]
+[Trait("Category", "Extended")]
 public sealed class PeerTests(SharedReplica shared)
 {
     public static TheoryData<Way> Ways => [Way.Embedded, Way.Remote];

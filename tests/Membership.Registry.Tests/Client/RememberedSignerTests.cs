@@ -6,6 +6,7 @@ namespace Membership.Registry.Tests.Client;
 
 /// <summary>Over TLS, a node signs only its first two queries. The answers are the same as with a signature for each query.</summary>
 [Collection(SharedReplicaCollection.Name)]
+[Trait("Category", "Extended")]
 public sealed class RememberedSignerTests(SharedReplica shared) : IDisposable
 {
     private readonly X509Certificate2 _certificate = Clients.MakeCertificate();

@@ -6,6 +6,7 @@ namespace Membership.Registry.Tests.Client;
 
 /// <summary>The client with a real replica.</summary>
 [Collection(SharedReplicaCollection.Name)]
+[Trait("Category", "Extended")]
 public sealed class ReplicaTests(SharedReplica shared)
 {
     [Fact]

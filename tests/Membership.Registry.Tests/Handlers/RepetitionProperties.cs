@@ -13,6 +13,7 @@ namespace Membership.Registry.Tests.Handlers;
 
 /// <summary>A repetition gives the first outcome and nothing new, however it is written, signed and sent.</summary>
 [Collection(SharedReplicaCollection.Name)]
+[Trait("Category", "Extended")]
 public sealed class RepetitionProperties(SharedReplica shared)
 {
     private const string Later = "written-later";

@@ -5,6 +5,7 @@ using static Membership.Registry.Tests.Handlers.RegistryClient;
 namespace Membership.Registry.Tests.Handlers;
 
 /// <summary>Requests do not keep a state, because a kept state must be copied before the next change.</summary>
+[Trait("Category", "Extended")]
 public sealed class UnreadStateTests
 {
     // After a request has kept a state, the store also copies a number of later states. The tests make more changes than that.

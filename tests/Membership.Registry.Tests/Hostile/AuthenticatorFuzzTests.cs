@@ -16,6 +16,7 @@ namespace Membership.Registry.Tests.Hostile;
 /// Changes valid credentials at random. The environment sets the number of runs and the seed:
 /// <c>MEMBERSHIP_AUTH_RUNS=5000000 MEMBERSHIP_SEED=7 dotnet test tests/Membership.Registry.Tests --filter AuthenticatorFuzzTests</c>.
 /// </summary>
+[Trait("Category", "Extended")]
 public sealed class AuthenticatorFuzzTests : IDisposable
 {
     private static readonly int Runs = Seed.Number("MEMBERSHIP_AUTH_RUNS") ?? 40_000;

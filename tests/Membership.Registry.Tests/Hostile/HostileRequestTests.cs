@@ -16,6 +16,7 @@ namespace Membership.Registry.Tests.Hostile;
 /// Invalid and changed requests. The environment sets the number of runs and the seed, so that a nightly run can be longer:
 /// <c>MEMBERSHIP_WIRE_RUNS=20000000 MEMBERSHIP_SEED=7 dotnet test tests/Membership.Registry.Tests --filter HostileRequestTests</c>.
 /// </summary>
+[Trait("Category", "Extended")]
 public sealed class HostileRequestTests(ITestOutputHelper output) : IDisposable
 {
     private static readonly int Runs = Seed.Number("MEMBERSHIP_WIRE_RUNS") ?? 200_000;

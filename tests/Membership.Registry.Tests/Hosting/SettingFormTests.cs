@@ -9,6 +9,7 @@ using Microsoft.Extensions.Options;
 namespace Membership.Registry.Tests.Hosting;
 
 /// <summary>A host uses each setting or refuses it, at every depth. Its files lie in the content root.</summary>
+[Trait("Category", "Extended")]
 public sealed class SettingFormTests : IDisposable
 {
     private const string Stray = "a-stray-secret";

@@ -12,6 +12,7 @@ using Xunit.Abstractions;
 namespace Membership.Registry.Tests.Porting;
 
 /// <summary>The sample PortedRegistry answers the clients of the Go package. Each message goes to another replica than the one before it.</summary>
+[Trait("Category", "Extended")]
 public sealed partial class PortedRegistryTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private const string Token = MembershipTestCluster.AdminToken;

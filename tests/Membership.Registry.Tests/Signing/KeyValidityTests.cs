@@ -3,6 +3,7 @@ using Membership.Protocol.Signing;
 
 namespace Membership.Registry.Tests.Signing;
 
+[Trait("Category", "Extended")]
 public sealed class KeyValidityTests
 {
     private static readonly BigInteger Prime = EdwardsPoint.Prime;

@@ -4,6 +4,7 @@ using Membership.Registry.Tests.Web;
 namespace Membership.Registry.Tests.TestClusters;
 
 /// <summary>Peer rules, as the clients of a follower see them.</summary>
+[Trait("Category", "Extended")]
 public sealed class PeerRuleTests
 {
     [Fact]

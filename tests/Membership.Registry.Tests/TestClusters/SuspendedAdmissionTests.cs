@@ -3,6 +3,7 @@ using Membership.Client;
 namespace Membership.Registry.Tests.TestClusters;
 
 /// <summary>Every admission reports a suspension, embedded and over TCP. The requests go to a follower, which applies them after the leader.</summary>
+[Trait("Category", "Extended")]
 public sealed class SuspendedAdmissionTests
 {
     public static TheoryData<bool, uint?> Settings => new() { { false, null }, { true, null }, { false, 12 } };

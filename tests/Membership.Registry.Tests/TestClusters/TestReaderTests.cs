@@ -5,6 +5,7 @@ using Membership.Testing;
 namespace Membership.Registry.Tests.TestClusters;
 
 /// <summary>The readers of a test cluster, and the age that their clients see.</summary>
+[Trait("Category", "Extended")]
 public sealed class TestReaderTests
 {
     private static readonly QueryOptions Stale = new() { Consistency = Consistency.Stale };

@@ -7,6 +7,7 @@ using Microsoft.Extensions.Logging;
 namespace Membership.Registry.Tests.Web;
 
 /// <summary>The page in a host with <c>AddDevelopmentMembership</c>.</summary>
+[Trait("Category", "Extended")]
 public sealed class DevelopmentPageTests
 {
     [Fact]

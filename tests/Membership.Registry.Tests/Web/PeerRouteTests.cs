@@ -11,6 +11,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Membership.Registry.Tests.Web;
 
 /// <summary>The route with which a host streams a node's peers in its own form.</summary>
+[Trait("Category", "Extended")]
 public sealed class PeerRouteTests
 {
     private int _renderings;

@@ -10,6 +10,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Membership.Registry.Tests.Web;
 
 /// <summary>A node that resumes its stream at a host with the same rendering of peers, or with another one.</summary>
+[Trait("Category", "Extended")]
 public sealed class RenderingTests
 {
     // Both hosts run the same code. They differ only in the peers to which a setting gives another prefix, or no form.
