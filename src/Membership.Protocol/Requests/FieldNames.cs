@@ -36,7 +36,6 @@ internal static class FieldNames
     public const string Rules = "rules";
     public const string ExprPolicy = "expr_policy";
     public const string ExpiresAt = "expires_at";
-    public const string ExpiresIn = "expires_in_s";
     public const string Lifetime = "lifetime_s";
     public const string MemberLifetime = "member_lifetime_s";
     public const string Key = "key";

@@ -14,11 +14,12 @@ internal static class Succession
         if (t.Ends.StateVersion <= 8) return Version8Succession.Find(t, network);
         if (t.Ends.StateVersion <= 11) return Version11Succession.Find(t, network);
 
+        // A network with members needs an owner (I1). If all of them are suspended, the first one gets the role, and stays without rights.
         return FindNonGuest(t, network, t.AdminsByJoin)
             ?? FindNonGuest(t, network, t.MembersByJoin)
             ?? FindLive(t, network, t.AdminsByJoin)
             ?? FindLive(t, network, t.MembersByJoin)
-            ?? FindSuspended(t, network);
+            ?? FindUnexpired(t, network);
     }
 
     /// <summary>Returns true when a network has a member that expires neither itself nor with its node.</summary>
@@ -39,9 +40,6 @@ internal static class Succession
 
         return null;
     }
-
-    // A network with members needs an owner (I1). If all of them are suspended, the first one gets the role, and stays without rights.
-    private static NodeId FindSuspended(in Tables t, NetworkId network) => FindUnexpired(t, network);
 
     // Queries call this for each member, so it avoids the exact count, which may scan the whole network.
     private static NodeId FindUnexpired(in Tables t, NetworkId network)
