@@ -23,8 +23,7 @@ public static class SnapshotWriter
         var header = HeaderOf(state);
         using var blocks = new BlockWriter(output);
         blocks.WriteHeader(header);
-        var records = new RecordStream(blocks);
-        records.WriteAll(state);
+        new RecordStream(blocks).AddAll(state);
         blocks.WriteFooter();
         return header;
     }
@@ -33,13 +32,8 @@ public static class SnapshotWriter
     public static SnapshotHeader HeaderOf(MembershipState state)
     {
         ArgumentNullException.ThrowIfNull(state);
-        var t = state.Tables;
-        long records = 1 + t.Networks.Count + t.ExprPolicies.Count + t.PreAssignments.Count + t.FreedIds.Count
-            + t.Nodes.Count + t.FormerKeys.Count + t.Members.Count + t.Invites.Count + t.Sessions.Count + t.Audit.Count
-            + t.Values.Declarations.Count + t.Values.Rows.Count + t.Values.Events.Count + t.KeyedOutcomes.Count
-            + t.Ends.Nodes.Count + t.Ends.Members.Count + t.Joins.Keys.Count + t.Joins.Requests.Count + t.Readers.Length + t.Joins.RemovedPairs.Count
-            + t.Joins.Removals.Count + t.Renewals.Count + t.Suspensions.Count + t.Values.Pools.Count + t.Joins.KeptExpiries.Count;
-        foreach (var (_, session) in t.Sessions) records += session.Outcomes.Count;
+        var records = new RecordStream(blocks: null);
+        records.AddAll(state);
         return new(
             state.ClusterId,
             state.Version,
@@ -47,225 +41,107 @@ public static class SnapshotWriter
             state.AppliedTerm,
             state.Revision,
             state.ClusterTime,
-            records,
+            records.Count,
             state.Digest);
     }
 
-    /// <summary>Writes records to blocks in canonical order.</summary>
-    private sealed class RecordStream(BlockWriter blocks)
+    /// <summary>Counts the records of a state, and writes them in canonical order.</summary>
+    /// <param name="blocks">Receives the records; null to count them only.</param>
+    private sealed class RecordStream(BlockWriter? blocks)
     {
-        public void WriteAll(MembershipState state)
+        private delegate void Format<in T>(ref FieldWriter w, T record);
+
+        private delegate void Format<in TKey, in TValue>(ref FieldWriter w, TKey key, TValue value);
+
+        public long Count { get; private set; }
+
+        public void AddAll(MembershipState state)
         {
             var t = state.Tables;
-            var w = blocks.Begin(RecordKind.Header);
-            RecordFormat.Write(ref w, state.Header);
+            Add(RecordKind.Header, state.Header, static (ref w, header) => RecordFormat.Write(ref w, header));
+            Add(RecordKind.Network, t.Networks, static (ref w, _, network) => RecordFormat.Write(ref w, network));
+            Add(RecordKind.ExprPolicy, t.ExprPolicies, static (ref w, network, document) => RecordFormat.Write(ref w, network, document));
+            Add(RecordKind.PreAssignment, t.PreAssignments, static (ref w, key, role) => RecordFormat.Write(ref w, new NetworkId((ushort)key.Network), role));
+            Add(RecordKind.FreedId, t.FreedIds, static (ref w, deletedAt, freed) => RecordFormat.Write(ref w, deletedAt, freed));
+            Add(RecordKind.Node, t.Nodes, static (ref w, id, node) => RecordFormat.Write(ref w, id, node));
+            Add(RecordKind.FormerKey, t.FormerKeys, static (ref w, key, former) => RecordFormat.Write(ref w, key, former));
+            AddMembers(t.Members);
+            Add(RecordKind.Invite, t.Invites, static (ref w, key, invite) => RecordFormat.Write(ref w, key, invite));
+            Add(RecordKind.Session, t.Sessions, static (ref w, key, session) => RecordFormat.Write(ref w, key, session));
+            foreach (var (key, session) in t.Sessions) AddOutcomes(key, session.Outcomes);
+            AddTrail(RecordKind.Audit, t.Audit);
+            Add(RecordKind.ValueDeclaration, t.Values.Declarations, static (ref w, _, declaration) => FieldFormats.Write(ref w, declaration));
+            Add(RecordKind.Value, t.Values.Rows, static (ref w, key, row) => RecordFormat.Write(ref w, key, row));
+            AddTrail(RecordKind.ValueEvent, t.Values.Events);
+            Add(RecordKind.KeyedOutcome, t.KeyedOutcomes, static (ref w, key, keyed) => RecordFormat.Write(ref w, key, keyed));
+            Add(RecordKind.NodeEnd, t.Ends.Nodes, static (ref w, node, expiry) => RecordFormat.Write(ref w, node, expiry));
+            Add(RecordKind.MemberEnd, t.Ends.Members, static (ref w, key, expiry) => RecordFormat.Write(ref w, key, expiry));
+            Add(RecordKind.JoinKey, t.Joins.Keys, static (ref w, name, key) => RecordFormat.Write(ref w, name, key));
+            Add(RecordKind.JoinRequest, t.Joins.Requests, static (ref w, key, time) => RecordFormat.Write(ref w, key, time));
+            foreach (var reader in t.Readers) Add(RecordKind.Reader, reader, RecordFormat.Write);
+            Add(RecordKind.RemovedPair, t.Joins.RemovedPairs, static (ref w, pair, removed) => RecordFormat.Write(ref w, pair, removed));
+            Add(RecordKind.Removal, t.Joins.Removals, static (ref w, key, removal) => RecordFormat.Write(ref w, key, removal));
+            Add(RecordKind.Renewal, t.Renewals, static (ref w, node, renewal) => RecordFormat.Write(ref w, node, renewal));
+            Add(RecordKind.Suspension, t.Suspensions, static (ref w, key, _) => PeerRecordFormat.WriteSuspension(ref w, key));
+            Add(RecordKind.Pool, t.Values.Pools, static (ref w, pool, history) => PeerRecordFormat.Write(ref w, pool, history));
+            Add(RecordKind.KeptExpiry, t.Joins.KeptExpiries, static (ref w, key, expiry) => RecordFormat.Write(ref w, key, expiry));
+        }
+
+        private void Add<T>(RecordKind kind, T record, Format<T> format)
+        {
+            Count++;
+            if (blocks is null) return;
+            var w = blocks.Begin(kind);
+            format(ref w, record);
             blocks.End(ref w);
-            WriteNetworks(t);
-            WriteNodes(t);
-            WriteMemberships(t);
-            WriteSessions(t);
-            WriteTrail(RecordKind.Audit, t.Audit);
-            WriteValues(t.Values);
-            foreach (var (key, keyed) in t.KeyedOutcomes)
-            {
-                w = blocks.Begin(RecordKind.KeyedOutcome);
-                RecordFormat.Write(ref w, key, keyed);
-                blocks.End(ref w);
-            }
-
-            WriteLifetimes(t);
-            foreach (var reader in t.Readers)
-            {
-                w = blocks.Begin(RecordKind.Reader);
-                RecordFormat.Write(ref w, reader);
-                blocks.End(ref w);
-            }
-
-            foreach (var (pair, removed) in t.Joins.RemovedPairs)
-            {
-                w = blocks.Begin(RecordKind.RemovedPair);
-                RecordFormat.Write(ref w, pair, removed);
-                blocks.End(ref w);
-            }
-
-            foreach (var (key, removal) in t.Joins.Removals)
-            {
-                w = blocks.Begin(RecordKind.Removal);
-                RecordFormat.Write(ref w, key, removal);
-                blocks.End(ref w);
-            }
-
-            foreach (var (node, renewal) in t.Renewals)
-            {
-                w = blocks.Begin(RecordKind.Renewal);
-                RecordFormat.Write(ref w, node, renewal);
-                blocks.End(ref w);
-            }
-
-            foreach (var (key, _) in t.Suspensions)
-            {
-                w = blocks.Begin(RecordKind.Suspension);
-                PeerRecordFormat.WriteSuspension(ref w, key);
-                blocks.End(ref w);
-            }
-
-            foreach (var (pool, history) in t.Values.Pools)
-            {
-                w = blocks.Begin(RecordKind.Pool);
-                PeerRecordFormat.Write(ref w, pool, history);
-                blocks.End(ref w);
-            }
-
-            foreach (var (key, expiry) in t.Joins.KeptExpiries)
-            {
-                w = blocks.Begin(RecordKind.KeptExpiry);
-                RecordFormat.Write(ref w, key, expiry);
-                blocks.End(ref w);
-            }
         }
 
-        private void WriteLifetimes(in Tables t)
+        private void Add<TKey, TValue>(RecordKind kind, in OrderedMap<TKey, TValue> table, Format<TKey, TValue> format)
+            where TKey : IComparable<TKey>
         {
-            foreach (var (node, end) in t.Ends.Nodes)
-            {
-                var w = blocks.Begin(RecordKind.NodeEnd);
-                RecordFormat.Write(ref w, node, end);
-                blocks.End(ref w);
-            }
-
-            foreach (var (key, end) in t.Ends.Members)
-            {
-                var w = blocks.Begin(RecordKind.MemberEnd);
-                RecordFormat.Write(ref w, key, end);
-                blocks.End(ref w);
-            }
-
-            foreach (var (name, key) in t.Joins.Keys)
-            {
-                var w = blocks.Begin(RecordKind.JoinKey);
-                RecordFormat.Write(ref w, name, key);
-                blocks.End(ref w);
-            }
-
-            foreach (var (key, time) in t.Joins.Requests)
-            {
-                var w = blocks.Begin(RecordKind.JoinRequest);
-                RecordFormat.Write(ref w, key, time);
-                blocks.End(ref w);
-            }
-        }
-
-        private void WriteTrail(RecordKind kind, in AuditTrail trail)
-        {
-            foreach (var (_, record) in trail)
+            Count += table.Count;
+            if (blocks is null) return;
+            foreach (var (key, value) in table)
             {
                 var w = blocks.Begin(kind);
-                w.Write(record.Encoded.Span);
+                format(ref w, key, value);
                 blocks.End(ref w);
             }
         }
 
-        private void WriteValues(in ValueTables values)
+        private void AddMembers(in MemberMap members)
         {
-            foreach (var (_, declaration) in values.Declarations)
-            {
-                var w = blocks.Begin(RecordKind.ValueDeclaration);
-                FieldFormats.Write(ref w, declaration);
-                blocks.End(ref w);
-            }
-
-            foreach (var (key, row) in values.Rows)
-            {
-                var w = blocks.Begin(RecordKind.Value);
-                RecordFormat.Write(ref w, key, row);
-                blocks.End(ref w);
-            }
-
-            WriteTrail(RecordKind.ValueEvent, values.Events);
-        }
-
-        private void WriteNetworks(in Tables t)
-        {
-            foreach (var (_, network) in t.Networks)
-            {
-                var w = blocks.Begin(RecordKind.Network);
-                RecordFormat.Write(ref w, network);
-                blocks.End(ref w);
-            }
-
-            foreach (var (network, document) in t.ExprPolicies)
-            {
-                var w = blocks.Begin(RecordKind.ExprPolicy);
-                RecordFormat.Write(ref w, network, document);
-                blocks.End(ref w);
-            }
-
-            foreach (var (key, assignment) in t.PreAssignments)
-            {
-                var w = blocks.Begin(RecordKind.PreAssignment);
-                RecordFormat.Write(ref w, new NetworkId((ushort)key.Network), assignment);
-                blocks.End(ref w);
-            }
-
-            foreach (var (deletedAt, freed) in t.FreedIds)
-            {
-                var w = blocks.Begin(RecordKind.FreedId);
-                RecordFormat.Write(ref w, deletedAt, freed);
-                blocks.End(ref w);
-            }
-        }
-
-        private void WriteNodes(in Tables t)
-        {
-            foreach (var (id, node) in t.Nodes)
-            {
-                var w = blocks.Begin(RecordKind.Node);
-                RecordFormat.Write(ref w, id, node);
-                blocks.End(ref w);
-            }
-
-            foreach (var (key, former) in t.FormerKeys)
-            {
-                var w = blocks.Begin(RecordKind.FormerKey);
-                RecordFormat.Write(ref w, key, former);
-                blocks.End(ref w);
-            }
-        }
-
-        private void WriteMemberships(in Tables t)
-        {
-            foreach (var ((node, network), member) in t.Members)
+            Count += members.Count;
+            if (blocks is null) return;
+            foreach (var ((node, network), member) in members)
             {
                 var w = blocks.Begin(RecordKind.Member);
                 RecordFormat.Write(ref w, new MemberKey(network, node), member);
                 blocks.End(ref w);
             }
+        }
 
-            foreach (var (key, invite) in t.Invites)
+        private void AddOutcomes(in SessionKey key, in SessionOutcomes outcomes)
+        {
+            Count += outcomes.Count;
+            if (blocks is null) return;
+            foreach (var (sequence, outcome) in outcomes)
             {
-                var w = blocks.Begin(RecordKind.Invite);
-                RecordFormat.Write(ref w, key, invite);
+                var w = blocks.Begin(RecordKind.Outcome);
+                RecordFormat.Write(ref w, key, sequence, outcome);
                 blocks.End(ref w);
             }
         }
 
-        private void WriteSessions(in Tables t)
+        private void AddTrail(RecordKind kind, in AuditTrail trail)
         {
-            foreach (var (key, session) in t.Sessions)
+            Count += trail.Count;
+            if (blocks is null) return;
+            foreach (var (_, record) in trail)
             {
-                var w = blocks.Begin(RecordKind.Session);
-                RecordFormat.Write(ref w, key, session);
+                var w = blocks.Begin(kind);
+                w.Write(record.Encoded.Span);
                 blocks.End(ref w);
-            }
-
-            foreach (var (key, session) in t.Sessions)
-            {
-                foreach (var (sequence, outcome) in session.Outcomes)
-                {
-                    var w = blocks.Begin(RecordKind.Outcome);
-                    RecordFormat.Write(ref w, key, sequence, outcome);
-                    blocks.End(ref w);
-                }
             }
         }
     }
