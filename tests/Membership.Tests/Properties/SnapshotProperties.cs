@@ -5,17 +5,31 @@ using Membership.State;
 using Membership.Testing.FsCheck;
 using Membership.Testing.Rules;
 using Membership.Tests.Model;
+using Membership.Tests.Properties.Snapshots;
 using Xunit;
 using Xunit.Abstractions;
 using Step = Membership.Testing.FsCheck.Step;
 
 namespace Membership.Tests.Properties;
 
-/// <summary>At each command <c>snapshot</c>, the leader sends a snapshot to a follower. The follower still has the state of the previous snapshot.</summary>
+/// <summary>A replica that installs a snapshot has the same state as one that applied the whole log, in every field and index.</summary>
 public sealed class SnapshotProperties(ITestOutputHelper output) : HistoryProperties(output)
 {
     private static readonly Arbitrary<int> Position = Gen.Choose(0, 999_999).ToArbitrary();
 
+    private static readonly Arbitrary<int> RecordSeed = Gen.Choose(0, int.MaxValue - 1).ToArbitrary();
+
+    // Generated records must reach every other field, so a new table fails the property until a record kind fills it.
+    private static readonly string[] NotGenerated =
+    [
+        // These are set only while an entry or a preview runs.
+        "Session.IsInUse", "ExpiryTables.IsRenewedInGrace", "ExpiryTables.LeaseLag",
+
+        // These are hard cases of the histories.
+        "Network.OpenedRevision", "ExpiryTables.Deferred", "ExpiryTables.LeasedByNetwork", "ExpiryTables.LeasedMembers",
+    ];
+
+    // At each command "snapshot", the leader sends one to a follower that still has the state of the previous snapshot.
     [SeededProperty(60)]
     public Property A_snapshot_and_the_rest_of_the_log_equal_the_whole_log() => ForEvery(
         Themes.Everything.OnAnyVersion,
@@ -27,6 +41,7 @@ public sealed class SnapshotProperties(ITestOutputHelper output) : HistoryProper
                 var follower = new MembershipStore(StateOfFollower(sent));
                 follower.ReplaceState(new MemoryStream(Replayer.SnapshotOf(sent.After)));
                 Records.AssertEqual(sent.After, follower.Current);
+                StateFields.AssertRestored(sent.After, follower.Current);
                 ApplyRest(history, follower);
                 Assert.True(last.SequenceEqual(Replayer.SnapshotOf(follower.Current)), "The snapshots at the end differ.");
             }
@@ -78,6 +93,7 @@ public sealed class SnapshotProperties(ITestOutputHelper output) : HistoryProper
         var whole = Replayer.Founded(log.Limits);
         whole.Apply(entries.Take(cut));
         var (rest, decided) = (Replayer.Restored(whole.Snapshot(), log.Limits), whole.Outcomes.Count);
+        StateFields.AssertRestored(whole.State, rest.State);
         whole.Apply(entries.Skip(cut));
         rest.Apply(entries.Skip(cut));
 
@@ -86,6 +102,63 @@ public sealed class SnapshotProperties(ITestOutputHelper output) : HistoryProper
         Assert.True(whole.Snapshot().SequenceEqual(rest.Snapshot()), "The snapshots differ.");
     });
 
+    [SeededProperty(25)]
+    public Property Restarts_change_nothing_for_returning_machines() => ForEvery(
+        Fleet.Histories,
+        FollowWithRestarts,
+        AtRestart("a removal", tables => !tables.Joins.Removals.IsEmpty),
+        AtRestart("a deferred lease", tables => tables.Ends.LeasedMembers > 0));
+
+    [SeededProperty(60)]
+    public Property Restarts_change_nothing_through_suspension_expiry_and_clock_jumps() => ForEvery(
+        Arb.From(Gen.OneOf(TurbulentHistories.All.Select(theme => theme.OnAnyVersion.Generator)), Shrink.Smaller),
+        FollowWithRestarts,
+        AtRestart("members of a deleted network", tables => tables.MembersOfDeleted > 0),
+        AtRestart("an expired member", tables => tables.Ends.ExpiredMembers > 0),
+        AtRestart("a suspension", tables => !tables.Suspensions.IsEmpty),
+        ("a restart during a hold", step => IsRestart(step) && step.After.HoldsRecords),
+        ("a restart after a network became open", step => IsRestart(step) && StoredRecords.Of(step.After).Networks.Values.Any(n => n.OpenedRevision > 0)));
+
+    [SeededProperty(200)]
+    public Property Every_field_of_every_record_survives_a_snapshot() => Prop.ForAll(RecordSeed, seed =>
+    {
+        var state = History.Empty.State;
+        foreach (var (linked, random) in GeneratedRecord.OfEveryKind(new(seed))) state = random.AddTo(linked.AddTo(state));
+        Verify(
+            () => StateFields.AssertRestored(state, SnapshotReader.Read(new MemoryStream(Replayer.SnapshotOf(state)), state.Limits, isStrict: false)),
+            () => StateFields.CountValues(state).ExceptBy(NotGenerated, count => count.Key).Select(count => ($"{count.Key} has a value", count.Value)));
+    });
+
+    [SeededProperty(80, cost: 2)]
+    public Property Every_field_of_every_record_changes_the_digest() => Prop.ForAll(RecordSeed, seed =>
+    {
+        var (state, random) = (History.Empty.State, new Random(seed));
+        foreach (var (linked, record) in GeneratedRecord.OfEveryKind(random))
+        {
+            var before = linked.AddTo(state);
+            state = record.AddTo(before);
+            foreach (var (path, variant) in record.Variants(random)) Assert.True(variant.AddTo(before).Digest != state.Digest, $"The digest ignores {path}.");
+        }
+    });
+
+    // The follower always restarts from its own snapshot, so anything that it loses stays lost.
+    private static void FollowWithRestarts(History history)
+    {
+        var follower = new MembershipStore(History.Founded(history.State.Limits).State);
+        foreach (var step in history.Steps.Where(step => step.Command.WritesEntry))
+        {
+            Apply(step, follower);
+            if (!IsRestart(step) && step.After != history.State) continue;
+            follower.ReplaceState(new MemoryStream(Replayer.SnapshotOf(follower.Current)));
+            StateFields.AssertRestored(step.After, follower.Current);
+        }
+    }
+
+    private static bool IsRestart(Step step) => step.Command.WritesEntry && step.After.AppliedIndex % 5 == 0;
+
+    private static (string, Func<Step, bool>) AtRestart(string what, Func<Tables, bool> has) =>
+        ($"a restart with {what}", step => IsRestart(step) && has(step.After.Tables));
+
     private static bool IsSnapshot(Step step) => step.Command is SendSnapshot;
 
     private static MembershipState StateOfFollower(Step sent) => sent.Earlier.Steps.FindLast(IsSnapshot)?.After ?? History.Empty.State;
@@ -93,14 +166,15 @@ public sealed class SnapshotProperties(ITestOutputHelper output) : HistoryProper
     /// <summary>Applies the entries that the follower lacks. It must get the leader's outcomes and digests.</summary>
     private static void ApplyRest(History history, MembershipStore follower)
     {
-        foreach (var step in history.Steps.Where(step => step.After.AppliedIndex > follower.AppliedIndex))
-        {
-            var applied = follower.Apply(step.After.AppliedIndex, term: 1, new(step.Entry!));
-            Assert.True(step.Outcomes.SequenceEqual(applied.Outcomes), $"The outcomes of '{step.Command}' differ.");
-        }
-
+        foreach (var step in history.Steps.Where(step => step.After.AppliedIndex > follower.AppliedIndex)) Apply(step, follower);
         Assert.Equal(history.State.Digest, follower.Current.Digest);
         Records.AssertEqual(history.State, follower.Current);
+    }
+
+    private static void Apply(Step step, MembershipStore follower)
+    {
+        var applied = follower.Apply(step.After.AppliedIndex, step.After.AppliedTerm, new(step.Entry!));
+        Assert.True(step.Outcomes.SequenceEqual(applied.Outcomes), $"The outcomes of '{step.Command}' differ.");
     }
 
     private static IEnumerable<(NodeId, NetworkId)> Invites(MembershipState state) =>

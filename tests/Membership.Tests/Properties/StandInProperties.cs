@@ -21,6 +21,12 @@ public sealed class StandInProperties(ITestOutputHelper output) : HistoryPropert
         },
         ("a live node has an expired membership that waits for the sweep", step => ExpiredMembers(step.Before).Any()));
 
+    [SeededProperty(100)]
+    public Property A_transaction_on_an_expired_member_keeps_the_invariants() => ForEvery(
+        TurbulentHistories.Unswept.OnAnyVersion,
+        history => Assert.All(history.Steps.Where(IsTransactionBeforeSweep), step => Assert.Empty(Invariants.Check(step.After))),
+        ("a transaction succeeds while an expired member waits for the sweep", step => IsTransactionBeforeSweep(step) && step.Had<RunTransaction>(Code.Ok)));
+
     [Fact]
     public void A_network_that_lost_its_owner_in_version_12_can_be_repaired_after_the_upgrade()
     {
@@ -37,6 +43,8 @@ public sealed class StandInProperties(ITestOutputHelper output) : HistoryPropert
         Assert.Empty(Invariants.Check(broken.Then(Request.Transfer("ops", "bob")).State));
         Assert.Empty(Invariants.Check(broken.Then(Request.Kick("ops", "bob")).State));
     }
+
+    private static bool IsTransactionBeforeSweep(Step step) => step.Sent<RunTransaction>().Any() && ExpiredMembers(step.Before).Any();
 
     private static void Compare(History history, StoredMember member)
     {
@@ -72,9 +80,5 @@ public sealed class StandInProperties(ITestOutputHelper output) : HistoryPropert
         Request.Join(network, node), Request.Kick(network, node), Request.Deregister(node), Request.Enrol(network, key, 1), Request.LiftRemoval(network, key),
     ];
 
-    private static IEnumerable<StoredMember> ExpiredMembers(MembershipState state)
-    {
-        var stored = StoredRecords.Of(state);
-        return stored.Networks.Keys.SelectMany(network => stored.Members[network]).Where(member => !member.IsLive && stored.IsLive(member.Node));
-    }
+    private static IEnumerable<StoredMember> ExpiredMembers(MembershipState state) => StoredRecords.Of(state).ExpiredMembers;
 }

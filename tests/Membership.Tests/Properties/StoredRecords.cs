@@ -24,6 +24,10 @@ internal sealed class StoredRecords
     /// <summary>The members of each network in join order.</summary>
     public ILookup<NetworkId, StoredMember> Members => field ??= ReadMembers().OrderBy(member => member.JoinRevision).ToLookup(member => member.Network);
 
+    /// <summary>The expired memberships of live nodes that the sweep has not deleted yet.</summary>
+    public IEnumerable<StoredMember> ExpiredMembers =>
+        Networks.Keys.SelectMany(network => Members[network]).Where(member => !member.IsLive && IsLive(member.Node));
+
     /// <summary>All invites in order of arrival.</summary>
     public List<StoredInvite> Invites => field ??= [.. ReadInvites().OrderBy(row => row.Arrival).Select(row => row.Invite)];
 

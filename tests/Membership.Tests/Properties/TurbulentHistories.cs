@@ -9,7 +9,7 @@ namespace Membership.Tests.Properties;
 /// <summary>Histories in which a few nodes are often suspended or expire, the sweep falls behind, and the clock jumps ahead and is corrected.</summary>
 internal static class TurbulentHistories
 {
-    private static readonly Limits Tight = new() { ExpiredMax = 1, SweepMax = 1, InboxMax = 2, RenewalWaitMaxMs = 120_000 };
+    private static readonly Limits Tight = new() { ExpiredMax = 1, SweepMax = 1, DeletedMembersMax = 1, InboxMax = 2, RenewalWaitMaxMs = 120_000 };
 
     private static readonly uint[] Lifetimes = [0, 20, 20, 120, 3_600, 3_600, 10_000_000];
 
@@ -20,13 +20,16 @@ internal static class TurbulentHistories
         (2, TransactionGenerator.Transaction),
     ]);
 
+    private static readonly Command[] Staffed =
+    [
+        .. Themes.Village,
+        .. from node in Enumerable.Range(4, 3) select Request.SetMember("green", $"n{node}", node == 4 ? Role.Member : Role.Admin),
+        Request.SetMember("red", "n5", Role.Admin), Request.SetMember("blue", "n3", Role.Member), Request.LimitMembers("red", 4),
+    ];
+
     /// <summary>Owners come and go.</summary>
     public static Theme Owners { get; } = Of(
-        [
-            .. Themes.Village,
-            .. from node in Enumerable.Range(4, 3) select Request.SetMember("green", $"n{node}", node == 4 ? Role.Member : Role.Admin),
-            Request.SetMember("red", "n5", Role.Admin), Request.SetMember("blue", "n3", Role.Member), Request.LimitMembers("red", 4),
-        ],
+        Staffed,
         (50, Turbulence), (14, RemoveOwner), (14, MemberGenerators.SetMember), (5, MemberGenerators.Join), (5, MemberGenerators.Transfer),
         (2, MemberGenerators.Kick), (2, MemberGenerators.Promote), (2, MemberGenerators.Demote));
 
@@ -39,6 +42,14 @@ internal static class TurbulentHistories
             Request.SetJoinRule("club4", JoinRule.Approval), Request.SetAdminToken("club1") with { Sender = "n1" },
         ],
         (36, Turbulence), (40, Invite), (14, ActOnInvite), (3, ClockGenerators.ToEndOfInvite), (2, MemberGenerators.Leave), (2, MemberGenerators.SetMember));
+
+    /// <summary>Transactions name expired members that the sweep has not deleted yet, while networks open, close and are deleted.</summary>
+    public static Theme Unswept { get; } = Of(
+        Staffed,
+        (40, Turbulence), (30, ActOnExpiredMember), (10, RemoveOwner), (12, MemberGenerators.SetMember), (4, NetworkGenerators.Delete),
+        (2, NetworkGenerators.Create), (4, NetworkGenerators.OpenOrClose));
+
+    public static Theme[] All => [Owners, Inboxes, Unswept];
 
     private static Theme Of(Command[] opening, params (int Weight, Generator Generate)[] weights) =>
         new(opening, new(50, Mix(weights)) { Lifetimes = Lifetimes }, Tight);
@@ -57,6 +68,28 @@ internal static class TurbulentHistories
             ? Gen.Constant(Request.Leave(network, owner))
             : Gen.Elements(Request.Deregister(owner), Request.SetMemberExpiry(network, owner, TimeSpan.FromSeconds(1)))
         select (Command)(request with { Sender = Request.Admin });
+
+    private static Gen<Command> ActOnExpiredMember(Picker pick) => Prefer(
+        100, StoredRecords.Of(pick.State).ExpiredMembers.SelectMany(member => TransactionsFor(pick, member)), () => ExpiryGenerators.SetMemberExpiry(pick));
+
+    private static IEnumerable<Command> TransactionsFor(Picker pick, StoredMember member)
+    {
+        var (network, node, key) = (pick.Names.Of(member.Network), pick.Names.Of(member.Node), $"rotated{pick.History.Steps.Count}");
+        List<(Request[] Steps, string Name)> namings = [([], node), ([Request.Register(node)], "@0")];
+
+        // Older versions are known to break invariants when a transaction names a node by a key that it has just rotated.
+        if (pick.State.Version >= StateVersions.RotatedKeysInTransactions) namings.Add(([Request.RotateKey(node, key), Request.Register(key)], "@1"));
+        return from naming in namings
+               from step in StepsFor(network, naming.Name)
+               select Request.Transaction(Request.Admin, [], [.. naming.Steps, step]);
+    }
+
+    private static Request[] StepsFor(string network, string node) =>
+    [
+        Request.SetMemberExpiry(network, node, Expiry.Never), Request.SetMemberExpiry(network, node, TimeSpan.FromHours(1)), Request.Transfer(network, node),
+        Request.SetMember(network, node, Role.Owner), Request.SetMember(network, node, Role.Member), Request.Join(network, node), Request.Kick(network, node),
+        Request.SuspendMember(network, node), Request.Deregister(node),
+    ];
 
     private static Gen<Command> Invite(Picker pick) =>
         from network in pick.Network()
