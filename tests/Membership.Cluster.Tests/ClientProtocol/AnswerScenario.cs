@@ -5,8 +5,8 @@ using static Membership.Cluster.Tests.ClientProtocol.WireClient;
 namespace Membership.Cluster.Tests.ClientProtocol;
 
 /// <summary>
-/// Requests with every mutation and every query, both accepted and refused. Many changes directly precede or follow a request whose answer depends on
-/// them. In the end nothing remains, so the sequence can be repeated.
+/// Rejections, retries, and writes that directly precede or follow a request whose response depends on them. In the end nothing remains, so the sequence can
+/// be repeated. It need not list every command, because <c>StoryTransportTests</c> does.
 /// </summary>
 /// <param name="client">Signs the requests.</param>
 /// <param name="lastNode">The last node id in use.</param>
@@ -32,7 +32,7 @@ internal sealed class AnswerScenario(WireClient client, uint lastNode, int lastN
 
     public IEnumerable<string> Requests() =>
     [
-        .. Nodes(), .. Networks(), .. Refusals(), .. Policies(), .. Members(), .. Invites(), .. Joins(), .. Lifetimes(), .. Values(),
+        .. Nodes(), .. Networks(), .. Refusals(), .. Policies(), .. Members(), .. Invites(), .. Values(),
         .. RulesAndSuspension(), .. Transactions(), .. Repetitions(), .. Ends(),
     ];
 
@@ -88,6 +88,7 @@ internal sealed class AnswerScenario(WireClient client, uint lastNode, int lastN
         yield return client.Signed(_owner, "set_join_rule", ("network_id", _open), ("join_rule", "open"));
         yield return Tag(_stranger, _open);
         yield return client.Signed(_stranger, "get_network", ("network_id", _closed));
+        yield return Admin("watch_peers", ("node_id", 0));
     }
 
     private IEnumerable<string> Policies()
@@ -143,47 +144,10 @@ internal sealed class AnswerScenario(WireClient client, uint lastNode, int lastN
             yield return client.Signed(_owner, "set_expr_policy", ("network_id", _open), ("expr_policy", Policy(accepts ? 4 : 5)));
         }
 
-        yield return client.Signed(_stranger, "leave_network", ("node_id", _stranger.Id), ("network_id", _open));
-        yield return client.Signed(_owner, "set_join_rule", ("network_id", _open), ("join_rule", "open"));
-    }
-
-    // A key has a random id, so these requests can only name keys that do not exist.
-    private IEnumerable<string> Joins()
-    {
-        (string, object?)[] own = [("node_id", _stranger.Id), ("network_id", _open)];
-        yield return client.Signed(_owner, "set_join_rule", ("network_id", _open), ("join_rule", "approval"));
-        yield return client.Signed(_stranger, "request_join", own);
-        yield return client.Signed(_owner, "list_join_requests", ("network_id", _open));
-        yield return client.Signed(_stranger, "withdraw_join_request", own);
-        yield return client.Signed(_stranger, "request_join", own);
-        yield return client.Signed(_owner, "decide_join_request", ("network_id", _open), ("target_node_id", _stranger.Id), ("approve", true));
-        yield return client.Signed(_owner, "set_join_rule", ("network_id", _open), ("join_rule", "open"));
-
-        yield return client.Signed(_owner, "create_join_key", ("network_id", _open), ("uses", 1));
-        yield return client.Signed(_owner, "list_join_keys", ("network_id", _open));
-        yield return client.Signed(_owner, "revoke_join_key", ("network_id", _open), ("key_id", uint.MaxValue - 1));
-        yield return Admin("join_with_key", ("node_id", _stranger.Id), ("key", $"mjk_{_open}_1_{new string('a', 32)}"));
-        yield return Admin("enrol_node", ("public_key", _stranger.PublicKey), ("key", $"mjk_{_open}_1_{new string('a', 32)}"));
-        yield return client.Signed(_owner, "list_removals", ("network_id", _open));
-        yield return Admin("lift_removal", ("network_id", _open), ("public_key", _stranger.PublicKey));
-    }
-
-    private IEnumerable<string> Lifetimes()
-    {
-        (string, object?)[] target = [("network_id", _open), ("target_node_id", _stranger.Id)];
-        yield return Admin("set_member", [.. target, ("role", "admin")]);
-        yield return client.Signed(_owner, "set_member_expiry", [.. target, ("expires_in_s", 3600)]);
-        yield return Admin("set_node_expiry", ("node_id", _stranger.Id), ("expires_at", 0));
-        yield return client.Signed(_stranger, "set_node_ephemeral", ("node_id", _stranger.Id), ("lifetime_s", 3600));
-        yield return client.Signed(_stranger, "renew_node", ("node_id", _stranger.Id));
-        yield return Admin("rotate_signing_key", ("revoke", true));
-        yield return Admin("get_certificate_keys");
-        yield return client.Signed(_stranger, "list_peers", ("node_id", _stranger.Id));
-        yield return Admin("are_peers", ("node_id", _stranger.Id), ("target_node_id", _owner.Id));
-        yield return Admin("watch_peers", ("node_id", 0));
         yield return client.Signed(_stranger, "get_certificate", ("network_id", _open), ("node_id", _stranger.Id));
         yield return client.Signed(_stranger, "leave_network", ("node_id", _stranger.Id), ("network_id", _open));
         yield return client.Signed(_stranger, "get_certificate", ("network_id", _open), ("node_id", _stranger.Id));
+        yield return client.Signed(_owner, "set_join_rule", ("network_id", _open), ("join_rule", "open"));
     }
 
     private IEnumerable<string> Values()

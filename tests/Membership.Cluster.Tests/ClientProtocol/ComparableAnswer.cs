@@ -25,7 +25,7 @@ internal sealed class ComparableAnswer(uint lastNode, int lastNetwork, ulong las
     [
         "created", "joined_at", "registered_at", "timestamp", "time", "public_key", "address", "actor", "request_id", "number", "hash", "previous_hash",
         "replica", "leader", "term", "commit", "applied", "digest", "lag", "lag_ms", "cluster_time", "clock", "index", "size", "sha256", "data",
-        "key", "key_id", "kid", "x", "certificate", "expires_at",
+        "certificate", "expires_at",
     ];
 
     public string Of(JsonElement answer) => Of("", JsonNode.Parse(answer.GetRawText()))!.ToJsonString();

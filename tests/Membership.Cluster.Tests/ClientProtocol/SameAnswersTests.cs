@@ -3,7 +3,6 @@ using System.Text;
 using System.Text.Json;
 using Membership.Cluster.Tests.Replicas;
 using Membership.Cluster.Tests.Support;
-using Membership.Protocol.Requests;
 using Membership.Replication;
 using Membership.Replication.Transport;
 using Xunit;
@@ -14,9 +13,6 @@ namespace Membership.Cluster.Tests.ClientProtocol;
 /// <summary>The answers must not depend on the replica or on pipelining.</summary>
 public sealed class SameAnswersTests(ITestOutputHelper output)
 {
-    // These commands describe the replicas.
-    private static readonly string[] Elsewhere = ["cluster_status", "cluster_add", "cluster_add_reader", "cluster_remove", "cluster_transfer"];
-
     [Fact]
     public async Task A_lagging_follower_gives_the_same_answers_as_the_leader()
     {
@@ -26,7 +22,6 @@ public sealed class SameAnswersTests(ITestOutputHelper output)
         // The follower always applies entries later than the leader.
         group.Replicas.Links.Delay(TimeSpan.FromMilliseconds(20), Traffic.Raft, to: follower.Status.ReplicaId);
         var expected = await TellAsync(group, leader, isSentAhead: false);
-        Assert.Equal(RequestParser.Types.Except(Elsewhere).Order(), expected.Select(step => step.Type).Distinct().Order());
         var differences = new StringBuilder();
         foreach (var (replica, isSentAhead) in new[] { (leader, true), (follower, false), (follower, true) })
         {
@@ -35,7 +30,7 @@ public sealed class SameAnswersTests(ITestOutputHelper output)
             {
                 differences.AppendLine(
                     CultureInfo.InvariantCulture,
-                    $"{(replica == leader ? "leader" : "follower")}{(isSentAhead ? ", sent ahead" : "")}: {here.Answer}\n  for {told.Answer}");
+                    $"{(replica == leader ? "leader" : "follower")}{(isSentAhead ? ", sent ahead" : "")}: {here}\n  for {told}");
             }
         }
 
@@ -67,7 +62,7 @@ public sealed class SameAnswersTests(ITestOutputHelper output)
         Assert.True(JsonElement.DeepEquals(policy, told.GetProperty("expr_policy")));
     }
 
-    private static async Task<(string Type, string Answer)[]> TellAsync(ServedGroup group, MembershipReplica replica, bool isSentAhead)
+    private static async Task<string[]> TellAsync(ServedGroup group, MembershipReplica replica, bool isSentAhead)
     {
         using var client = await group.ConnectAsync(replica);
         var state = await replica.ReadAsync();
@@ -75,20 +70,13 @@ public sealed class SameAnswersTests(ITestOutputHelper output)
         var comparable = new ComparableAnswer(node, network, state.Revision);
         string[] requests = [.. new AnswerScenario(client, node, network, state.Revision).Requests()];
         if (isSentAhead) await client.SendAsync(requests);
-        var answers = new (string, string)[requests.Length];
+        var answers = new string[requests.Length];
         for (var i = 0; i < requests.Length; i++)
         {
             if (!isSentAhead) await client.SendAsync(requests[i]);
-            answers[i] = (TypeOf(requests[i]), comparable.Of(await client.ReceiveAsync()));
+            answers[i] = comparable.Of(await client.ReceiveAsync());
         }
 
         return answers;
-    }
-
-    private static string TypeOf(string request)
-    {
-        var envelope = JsonDocument.Parse(request).RootElement;
-        var type = envelope.GetProperty("type").GetString()!;
-        return type == "signed" ? TypeOf(Encoding.UTF8.GetString(envelope.GetProperty("payload").GetBytesFromBase64())) : type;
     }
 }

@@ -5,6 +5,7 @@ using Membership.Protocol.Answers;
 using Membership.Protocol.Requests;
 using Membership.Protocol.Signing;
 using Membership.Queries;
+using Membership.Registry.Tests.Golden;
 
 namespace Membership.Registry.Tests.Client;
 
@@ -37,13 +38,26 @@ public sealed class CommandTests
             return ScriptedRequest.Error(Code.NameTaken);
         });
         await using var client = Clients.Signing(replica);
-        await CallAllAsync(client);
+        foreach (var exchange in await StoryRecording.InProcessAsync())
+        {
+            foreach (var caller in new[] { client, client.WithAuditReason("größe") })
+            {
+                if (exchange.Request.Type is "watch" or "watch_peers") await Assert.ThrowsAsync<MembershipRequestException>(() => exchange.Call(caller));
+                else await exchange.Call(caller);
+            }
+        }
+
+        // The story lacks these forms.
+        await client.TransferLeadershipAsync();
+        await client.FindValueAsync("host", "gate", Clients.Ops);
+        await client.RunTransactionAsync(new Transaction().RotateNodeKey(Clients.Alice, Clients.Key));
+        await client.DryRunAsync(new Transaction().Require(Condition.Absent(Clients.Ops, "host")).DeleteNetwork(Clients.Ops));
         await client.As(ClientIdentity.NewKey(Clients.Key)).RegisterNodeAsync(Clients.Key.PublicKey);
         Assert.Equal(RequestParser.Types.Order(), replica.Requests.Select(r => r.Type).Distinct().Order());
         var parsed = replica.Requests.Select(r => r.Read()).ToList();
         Assert.All(parsed.Where(r => r.Command is MutationCommand { IsDryRun: false }), r => Assert.NotNull(r.RequestId));
         Assert.All(parsed.Where(r => r.Command is Query), r => Assert.Null(r.RequestId));
-        Assert.All(parsed, r => Assert.True(r.Claims!.Envelope.Verify(Clients.Key.PublicKey)));
+        Assert.All(replica.Requests, r => Assert.True(r.Read().Claims!.Envelope.Verify(SigningKeyOf(r))));
         Assert.All(parsed, r => Assert.Equal("alpha", r.Claims!.Cluster));
     }
 
@@ -168,6 +182,13 @@ public sealed class CommandTests
         Assert.All(replica.Requests, r => Assert.Equal(ListOptions.LimitMax, r.Fields.GetProperty("limit").GetInt32()));
     }
 
+    private static PublicKey SigningKeyOf(ScriptedRequest request)
+    {
+        var signer = new NodeId(request.Fields.GetProperty("signer").GetUInt32());
+        if (signer.IsNobody) return PublicKey.Parse(request.Word("public_key")!);
+        return signer == Clients.Alice ? Clients.Key.PublicKey : CommandStory.KeyOf(signer);
+    }
+
     private static string Answer(ScriptedRequest sent)
     {
         var request = sent.Read();
@@ -207,100 +228,6 @@ public sealed class CommandTests
         PreviousHash = ReadOnlyMemory<byte>.Empty,
         Hash = new byte[] { 0xff, 1 },
     };
-
-    private static async Task CallThoseOfLifetimesAsync(MembershipClient client, NetworkId ops)
-    {
-        await client.SetMemberAsync(ops, Bob, Role.Owner);
-        await client.SetMemberExpiryAsync(ops, Bob, TimeSpan.FromHours(1));
-        await client.SetNodeExpiryAsync(Bob, DateTimeOffset.UtcNow);
-        await client.SetNodeEphemeralAsync(Bob, lifetime: null);
-        await client.RenewNodeAsync(Bob);
-        await client.CreateJoinKeyAsync(ops, new());
-        await client.RevokeJoinKeyAsync(ops, 7);
-        await client.JoinWithKeyAsync(Bob, $"mjk_7_7_{new string('a', 32)}");
-        await client.EnrolNodeAsync(Clients.Key, $"mjk_7_7_{new string('a', 32)}");
-        await client.LiftRemovalAsync(ops, Clients.Key.PublicKey);
-        await client.ListRemovalsAsync(ops, Clients.Key.PublicKey);
-        await client.RequestJoinAsync(Bob, ops);
-        await client.DecideJoinRequestAsync(ops, Bob, approve: false);
-        await client.WithdrawJoinRequestAsync(Bob, ops);
-        await client.RotateSigningKeyAsync();
-        await client.SetPeerRulesAsync(ops, PeerRules.Nobody);
-        await client.SetMemberSuspendedAsync(ops, Bob, suspended: true);
-        await client.SetNodeSuspendedAsync(Bob, suspended: false);
-        await client.AllocateValueAsync(Scope.Of(ops, Bob), "address", 1, 254);
-        await client.ListJoinKeysAsync(ops);
-        await client.ListJoinRequestsAsync(ops);
-        await client.GetCertificateAsync(ops, Bob);
-        await client.GetCertificateKeysAsync();
-        await client.ListPeersAsync(new(Bob) { Network = ops, Values = ["host"] });
-        await client.ArePeersAsync(Bob, Clients.Alice);
-        await Assert.ThrowsAsync<MembershipRequestException>(async () => await client.WatchPeersAsync(new(Bob)).FirstAsync());
-    }
-
-    private static async Task CallAllAsync(MembershipClient client)
-    {
-        var (ops, alice) = (Clients.Ops, Clients.Alice);
-        await CallThoseOfLifetimesAsync(client.WithAuditReason("größe"), ops);
-        await client.AddMemberTagsAsync(ops, Bob, ["edge"]);
-        await client.RemoveMemberTagsAsync(ops, Bob, ["edge"]);
-        await client.DeclareValueAsync(new("host"));
-        await client.SetValueAsync(alice, "host", "gate");
-        await client.RemoveValueAsync(ops, "host");
-        await client.GetValueAsync(Scope.Cluster, "host");
-        await client.FindValueAsync("host", "gate", ops);
-        await client.ListValuesAsync(new(ops));
-        await client.ListValueDeclarationsAsync();
-        await client.RunTransactionAsync(new Transaction().Require(Condition.LeaderTerm(3)).RotateNodeKey(alice, Clients.Key));
-        await client.DryRunAsync(new Transaction().Require(Condition.Absent(ops, "host")).DeleteNetwork(ops));
-        await client.DeregisterNodeAsync(alice);
-        await client.RotateNodeKeyAsync(alice, Clients.Key);
-        await client.SetExternalIdAsync(alice, "x@example");
-        await client.SetTaskExecAsync(alice, true);
-        await client.CreateNetworkAsync(new() { Creator = alice, Name = "ops", JoinRule = JoinRule.Token, JoinToken = "t", AdminToken = "a" });
-        await client.DeleteNetworkAsync(ops);
-        await client.RenameNetworkAsync(ops, "dev");
-        await client.SetNetworkEnterpriseAsync(ops, true);
-        await client.SetJoinRuleAsync(ops, JoinRule.Token, "t");
-        await client.SetNetworkAdminTokenAsync(ops, null);
-        await client.SetNetworkPolicyAsync(ops, new() { MaxMembers = 3, AllowedPorts = [22], Description = "d" });
-        await client.SetExprPolicyAsync(ops, null);
-        await client.SetRbacPreassignmentsAsync(ops, [new("x", Role.Admin)]);
-        await client.JoinNetworkAsync(alice, ops, "t");
-        await client.LeaveNetworkAsync(alice, ops);
-        await client.KickMemberAsync(ops, Bob);
-        await client.PromoteMemberAsync(ops, Bob);
-        await client.DemoteMemberAsync(ops, Bob);
-        await client.TransferOwnershipAsync(ops, Bob);
-        await client.SetMemberTagsAsync(ops, Bob, ["edge"]);
-        await client.InviteToNetworkAsync(ops, alice, Bob);
-        await client.RespondInviteAsync(alice, ops, accept: true);
-        await client.RevokeInviteAsync(ops, Bob);
-        var stale = new QueryOptions { Consistency = Consistency.Stale, MaxLagMs = 5, MinRevision = 6 };
-        await client.ListNetworksAsync(new() { Limit = 5, Consistency = Consistency.Leader });
-        await client.GetNetworkAsync(ops, stale);
-        await client.ListNodesAsync(ops);
-        await client.GetMemberRoleAsync(ops, Bob);
-        await client.GetMemberTagsAsync(ops, Bob);
-        await client.ListMemberTagsAsync(ops);
-        await client.GetNetworkPolicyAsync(ops);
-        await client.GetExprPolicyAsync(ops);
-        await client.GetNodeAsync(Bob);
-        await client.PollInvitesAsync(alice);
-        await client.ListInvitesAsync(ops);
-        await client.GetRbacPreassignmentsAsync(ops);
-        await client.GetAuditAsync(new() { Network = ops, Node = Bob, Action = "network.joined", FromRevision = 3 });
-        await client.GetStatusAsync();
-        await Assert.ThrowsAsync<MembershipRequestException>(
-            () => Collect(client.WatchAsync(5, new() { Network = ops, Node = Bob, Actions = ["network.joined"] })));
-        await client.GetClusterStatusAsync();
-        await client.AddReplicaAsync("d", "127.0.0.1:1", "127.0.0.1:2");
-        await client.AddReaderAsync("far", "127.0.0.1:3");
-        await client.RemoveReplicaAsync("d");
-        await client.TransferLeadershipAsync();
-        await client.CorrectClusterTimeAsync();
-        await client.ReadSnapshotAsync(null, 0, 1024);
-    }
 
     private static async Task<IReadOnlyList<T>> Collect<T>(IAsyncEnumerable<T> items)
     {

@@ -31,6 +31,9 @@ internal sealed class CommandStory(MembershipClient admin, bool signs)
     /// <summary>The name of the call in progress.</summary>
     public string Step { get; private set; } = "";
 
+    /// <summary>The calls so far, without their idempotency keys, so that another client can repeat them.</summary>
+    public Dictionary<string, Func<MembershipClient, Task>> Calls { get; } = [];
+
     /// <summary>The revision of each change so far.</summary>
     public Dictionary<string, ulong> Revisions { get; } = [];
 
@@ -38,6 +41,8 @@ internal sealed class CommandStory(MembershipClient admin, bool signs)
     public Func<string, bool> Includes { get; init; } = _ => true;
 
     public static ClusterSecret NewSecret() => new([.. Enumerable.Range(1, ClusterSecret.Bytes).Select(i => (byte)i)]);
+
+    public static PublicKey KeyOf(NodeId node) => Keys[node.Value].PublicKey;
 
     /// <summary>Makes all changes of the state.</summary>
     public async Task ChangeAsync()
@@ -80,13 +85,11 @@ internal sealed class CommandStory(MembershipClient admin, bool signs)
         await AskAsync("get_network.unknown", c => c.GetNetworkAsync(new(99)), Code.NetworkNotFound);
         await AskAsync("list_peers", c => As(c, Bob).ListPeersAsync(new(Bob) { Network = Garden, Values = ["host"] }));
         await AskAsync("are_peers", c => c.ArePeersAsync(Alice, Bob));
-        Step = "watch_peers";
-        await admin.WatchPeersAsync(new(Bob) { Values = ["note"] }).FirstAsync();
-        Step = "watch";
-        await admin.WatchAsync(1, new() { Network = Garden, Node = Bob, Actions = ["network.joined"], Max = 1 }).FirstAsync();
+        await WatchAsync("watch_peers", c => c.WatchPeersAsync(new(Bob) { Values = ["note"] }));
+        await WatchAsync("watch", c => c.WatchAsync(1, new() { Network = Garden, Node = Bob, Actions = ["network.joined"], Max = 1 }));
     }
 
-    /// <summary>Calls the commands of operators at the sole voter.</summary>
+    /// <summary>Calls the commands of operators. Pass the id and addresses of the leader.</summary>
     public async Task OperateAsync(string replica, string raftAddress, string peerAddress)
     {
         await AskAsync("status", c => c.GetStatusAsync());
@@ -124,8 +127,7 @@ internal sealed class CommandStory(MembershipClient admin, bool signs)
         await AskAsync("list_nodes.suspended", c => c.ListNodesAsync(Garden));
         await AskAsync("get_member_role.suspended", c => c.GetMemberRoleAsync(Garden, Dave));
         await AskAsync("get_node.suspended", c => c.GetNodeAsync(Dave));
-        Step = "watch_peers.self";
-        await admin.WatchPeersAsync(new(Bob) { Network = Garden, Values = ["address"], IncludeSelf = true }).FirstAsync();
+        await WatchAsync("watch_peers.self", c => c.WatchPeersAsync(new(Bob) { Network = Garden, Values = ["address"], IncludeSelf = true }));
     }
 
     private async Task NodesAsync()
@@ -246,14 +248,23 @@ internal sealed class CommandStory(MembershipClient admin, bool signs)
     private async Task<ClientOutcome<T>?> ChangeAsync<T>(string name, Func<MembershipClient, Task<ClientOutcome<T>>> call, Code expected = Code.Ok)
     {
         if (!Includes(name)) return null;
+        Calls.Add(name, call);
         var outcome = await AskAsync(name, client => call(client.WithIdempotencyKey(name)), expected);
         Revisions.Add(name, outcome is Done<T> done ? done.Revision : 0);
         return outcome;
     }
 
+    private Task WatchAsync<T>(string name, Func<MembershipClient, IAsyncEnumerable<T>> watch)
+    {
+        Step = name;
+        Calls.Add(name, client => watch(client).FirstAsync().AsTask());
+        return Calls[name](admin);
+    }
+
     private async Task<ClientOutcome<T>> AskAsync<T>(string name, Func<MembershipClient, Task<ClientOutcome<T>>> call, Code expected = Code.Ok)
     {
         Step = name;
+        Calls.TryAdd(name, call);
         var outcome = await call(admin);
         Assert.True(outcome.Code == expected, $"{name}: {outcome}");
         return outcome;

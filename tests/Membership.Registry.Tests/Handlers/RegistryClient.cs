@@ -24,9 +24,6 @@ internal sealed class RegistryClient(ReplicaHost host, RegistryHandlers handlers
     /// <summary>The last answer.</summary>
     public RegistryAnswer Last { get; private set; }
 
-    /// <summary>The types of all successful answers.</summary>
-    public HashSet<string> Succeeded { get; } = [];
-
     public static JsonObject Fields(string type, params (string Name, object? Value)[] fields)
     {
         var json = new JsonObject { ["type"] = type };
@@ -43,7 +40,6 @@ internal sealed class RegistryClient(ReplicaHost host, RegistryHandlers handlers
         Assert.True(Answer.TryParse(received.Content, out var answer));
         Assert.Equal(answer.IsError ? "error" : TypeOf(request) + "_ok", answer.Type);
         DocumentedSchemas.CheckAnswer(answer.Type, received.Content.Span);
-        if (!answer.IsError) Succeeded.Add(answer.Type[..^3]);
         return answer;
     }
 

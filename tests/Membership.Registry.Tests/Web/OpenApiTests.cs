@@ -77,7 +77,7 @@ public sealed class OpenApiTests(SharedReplica shared)
     public void A_code_of_a_later_release_fits_the_schema() =>
         Assert.Null(DocumentedSchemas.FindProblem("Error", JsonNode.Parse("""{"type":"error","error":"new","code":"of_a_later_release"}""")));
 
-    // RegistryClient checks each answer that it receives. CommandTests sends the other commands.
+    // RegistryClient checks each answer that it receives. GoldenCommandTests checks one for every command.
     [Fact]
     public async Task The_answers_to_transactions_values_and_operators_fit_their_schemas()
     {

@@ -1,0 +1,133 @@
+using System.Net;
+using System.Text;
+using System.Text.RegularExpressions;
+using Membership.Protocol.Tokens;
+using Membership.Registry.Tests.Endpoint;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace Membership.Registry.Tests.Golden;
+
+/// <summary>The responses to the <see cref="CommandStory"/> do not depend on the transport, the replica or pipelining.</summary>
+public sealed class StoryTransportTests
+{
+    private const string Leader = "r1";
+    private const string LaggingFollower = "r2";
+
+    // The first lists the voters, and the second allows a stale response. Another step sends get_node with the default consistency.
+    private static readonly string[] DependOnReplica = ["cluster_status", "get_node"];
+
+    private static readonly Regex CallFields = new(""","(any_order|follow)":true|,"call":\d+""");
+
+    [Theory]
+    [InlineData(Leader)]
+    [InlineData(LaggingFollower)]
+    public async Task Every_command_has_the_same_response_over_TCP(string replica)
+    {
+        await using var cluster = new StoryCluster();
+        await cluster.StartAsync(replica);
+        var actual = await StoryRecording.RunAsync(cluster.Replicas.AddressOf(Leader), async request =>
+        {
+            // A watch keeps sending, so each request has its own connection.
+            using var socket = await cluster.ConnectAsync();
+            return (await socket.AskAsync(request.Text)).Fields.GetRawText();
+        });
+        AssertSameResponses(await StoryRecording.InProcessAsync(), actual);
+        await cluster.Replicas.AgreeAsync(cluster.Replicas[Leader].Status.Revision);
+    }
+
+    [Fact]
+    public async Task Every_command_has_the_same_response_over_HTTP()
+    {
+        await using var cluster = new StoryCluster();
+        await cluster.StartAsync(Leader);
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = cluster.Url };
+        var actual = await StoryRecording.RunAsync(cluster.Replicas.AddressOf(Leader), async request =>
+        {
+            using var body = new StringContent(request.Text, Encoding.UTF8, "application/json");
+            using var response = await http.PostAsync($"/v1/{request.Type}", body);
+            return await response.Content.ReadAsStringAsync();
+        });
+        AssertSameResponses(await StoryRecording.InProcessAsync(), actual);
+    }
+
+    // Join keys are random, so a new cluster rejects the recorded requests that name one. The expected responses therefore also come from a replay.
+    [Fact]
+    public async Task Pipelining_changes_no_response()
+    {
+        var recorded = await StoryRecording.InProcessAsync();
+        recorded.RemoveAll(exchange => exchange.Step.StartsWith("cluster_", StringComparison.Ordinal));
+        var expected = await ReplayAsync(recorded, Leader, window: 1);
+        AssertSameResponses(expected, await ReplayAsync(recorded, Leader, recorded.Count));
+        AssertSameResponses(expected, await ReplayAsync(recorded, LaggingFollower, recorded.Count));
+    }
+
+    // Without the call fields, each request gets one response, in order.
+    private static async Task<List<StoryExchange>> ReplayAsync(List<StoryExchange> recorded, string replica, int window)
+    {
+        await using var cluster = new StoryCluster();
+        await cluster.StartAsync(replica);
+        using var socket = await cluster.ConnectAsync();
+        List<StoryExchange> replayed = [];
+        foreach (var batch in recorded.Chunk(window))
+        {
+            await socket.SendTogetherAsync([.. batch.Select(exchange => CallFields.Replace(exchange.Request.Text, ""))]);
+            foreach (var exchange in batch) replayed.Add(exchange with { Response = (await socket.AnswerAsync()).Fields.GetRawText() });
+        }
+
+        var succeeded = replayed.Where(exchange => exchange.Response.Contains($"\"{exchange.Request.Type}_ok\"", StringComparison.Ordinal));
+        Assert.Equal(["revoke_join_key", "join_with_key", "enrol_node"], TypesOf(recorded).Except(TypesOf(succeeded)));
+        return replayed;
+    }
+
+    private static IEnumerable<string> TypesOf(IEnumerable<StoryExchange> exchanges) => exchanges.Select(exchange => exchange.Request.Type);
+
+    private static void AssertSameResponses(List<StoryExchange> expected, List<StoryExchange> actual)
+    {
+        var (left, right) = (RowsOf(expected), RowsOf(actual));
+        Assert.True(left.SetEquals(right), $"Missing: {string.Join('\n', left.Except(right))}\nExtra: {string.Join('\n', right.Except(left))}");
+
+        static HashSet<(string, string)> RowsOf(List<StoryExchange> exchanges) =>
+            [.. exchanges.Where(exchange => !DependOnReplica.Contains(exchange.Step)).SelectMany(exchange => exchange.ResponseRows)];
+    }
+
+    /// <summary>Three replicas at the time of the story. One of them serves TCP and HTTP.</summary>
+    private sealed class StoryCluster : IAsyncDisposable
+    {
+        private readonly ClusterSecret _secret = CommandStory.NewSecret();
+        private WebApplication? _web;
+
+        public ReplicaGroup Replicas { get; } = new(null, 3, clusterId: CommandStory.ClusterId);
+
+        public Uri Url => new(_web!.Urls.Single());
+
+        public async Task StartAsync(string served)
+        {
+            var offset = CommandStory.Time - DateTimeOffset.UtcNow;
+            foreach (var clock in Replicas.Clocks.Values) clock.Offset = offset;
+            await Replicas.FoundAsync();
+            Replicas.Links.Delay(TimeSpan.FromMilliseconds(20), Traffic.Raft, to: LaggingFollower);
+
+            var builder = WebApplication.CreateSlimBuilder();
+            builder.Logging.ClearProviders();
+            builder.WebHost.UseUrls("http://127.0.0.1:0");
+            builder.Services.AddSingleton(Replicas[served]).AddSingleton<TimeProvider>(Replicas.Clocks[served]);
+            builder.Services.AddMembershipRegistry(
+                new() { EndPoint = new(IPAddress.Loopback, 0) }, _secret, options => options.AdminTokens.Add(CommandStory.AdminToken));
+            _web = builder.Build();
+            _web.MapMembershipApi();
+            await _web.StartAsync();
+        }
+
+        public Task<RawClient> ConnectAsync() => RawClient.ConnectAsync(_web!.Services.GetRequiredService<RegistryServer>().EndPoint);
+
+        public async ValueTask DisposeAsync()
+        {
+            if (_web is not null) await _web.DisposeAsync();
+            await Replicas.DisposeAsync();
+            _secret.Dispose();
+        }
+    }
+}
