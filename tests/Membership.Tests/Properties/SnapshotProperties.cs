@@ -129,7 +129,7 @@ public sealed class SnapshotProperties(ITestOutputHelper output) : HistoryProper
             () => StateFields.CountValues(state).ExceptBy(NotGenerated, count => count.Key).Select(count => ($"{count.Key} has a value", count.Value)));
     });
 
-    [SeededProperty(80, cost: 2)]
+    [SeededProperty(60, cost: 4)]
     public Property Every_field_of_every_record_changes_the_digest() => Prop.ForAll(RecordSeed, seed =>
     {
         var (state, random) = (History.Empty.State, new Random(seed));
@@ -154,7 +154,8 @@ public sealed class SnapshotProperties(ITestOutputHelper output) : HistoryProper
         }
     }
 
-    private static bool IsRestart(Step step) => step.Command.WritesEntry && step.After.AppliedIndex % 5 == 0;
+    // The members of a deleted network remain for only a few entries, which periodic restarts would often miss.
+    private static bool IsRestart(Step step) => step.Command.WritesEntry && (step.After.AppliedIndex % 6 == 0 || step.After.Tables.MembersOfDeleted > 0);
 
     private static (string, Func<Step, bool>) AtRestart(string what, Func<Tables, bool> has) =>
         ($"a restart with {what}", step => IsRestart(step) && has(step.After.Tables));

@@ -46,7 +46,7 @@ internal static class TurbulentHistories
     /// <summary>Transactions name expired members that the sweep has not deleted yet, while networks open, close and are deleted.</summary>
     public static Theme Unswept { get; } = Of(
         Staffed,
-        (40, Turbulence), (30, ActOnExpiredMember), (10, RemoveOwner), (12, MemberGenerators.SetMember), (4, NetworkGenerators.Delete),
+        (40, Turbulence), (30, ActOnExpiredMember), (10, RemoveOwner), (12, MemberGenerators.SetMember), (4, DeleteWithMembers),
         (2, NetworkGenerators.Create), (4, NetworkGenerators.OpenOrClose));
 
     public static Theme[] All => [Owners, Inboxes, Unswept];
@@ -68,6 +68,9 @@ internal static class TurbulentHistories
             ? Gen.Constant(Request.Leave(network, owner))
             : Gen.Elements(Request.Deregister(owner), Request.SetMemberExpiry(network, owner, TimeSpan.FromSeconds(1)))
         select (Command)(request with { Sender = Request.Admin });
+
+    private static Gen<Command> DeleteWithMembers(Picker pick) =>
+        pick.Network(network => network.Members > 3).Select(Command (network) => Request.Delete(network));
 
     private static Gen<Command> ActOnExpiredMember(Picker pick) => Prefer(
         100, StoredRecords.Of(pick.State).ExpiredMembers.SelectMany(member => TransactionsFor(pick, member)), () => ExpiryGenerators.SetMemberExpiry(pick));

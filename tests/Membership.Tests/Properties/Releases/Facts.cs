@@ -6,7 +6,7 @@ namespace Membership.Tests.Properties.Releases;
 
 internal enum Aspect
 {
-    Outcome, Node, NodeExpiry, Lifetime, Network, JoinToken, AdminToken, Role, Tags, MemberExpiry, JoinOrderKey, UsesLeft, Invite, JoinRequest, Values,
+    Outcome, Node, NodeExpiry, Lifetime, Network, JoinToken, AdminToken, Role, Tags, MemberExpiry, JoinKey, UsesLeft, Invite, JoinRequest, Values,
     Suspension, Peer,
 }
 

@@ -36,10 +36,12 @@ internal sealed class FieldGenerator(Func<string, ulong> choose)
         ActorKind.System => ActorKind.Key,
         JoinKeyRow { Enrols: true } key => key with { TokenSetter = default },
         JoinKeyRow key => key with { NodeLifetimeS = 0 },
-        ValueKey key => key with { Place = key.Place % (1UL << 48) },
         ValueDeclaration { Writers: > ValueAccess.Holder } declaration => declaration with { Writers = ValueAccess.Holder },
         TagPair pair => new TagPair(pair.First, pair.Second),
         PeerRules rules => new PeerRules(rules.Pairs),
+
+        // A place has 48 bits. The factor turns 1 into member 1 of network 1.
+        ValueKey key => key with { Place = unchecked(key.Place * 0x1_0000_0001) % (1UL << 48) },
 
         // Storing these values deletes the record.
         ValueDeclaration { IsDefault: true } declaration => declaration with { Quiet = true },
@@ -67,7 +69,7 @@ internal sealed class FieldGenerator(Func<string, ulong> choose)
     private object? CreateAny(Type type, string path)
     {
         if (Type.GetTypeCode(type) != TypeCode.Object) return CreateScalar(type, choose(path));
-        if (type == typeof(byte[])) return choose(path) == 0 ? [] : BytesOf(choose(path));
+        if (type == typeof(byte[])) return choose(path) switch { 0 => [], 1 => "1"u8.ToArray(), var number => BytesOf(number) };
         if (type == typeof(ReadOnlyMemory<byte>)) return new ReadOnlyMemory<byte>(BytesOf(choose(path)));
         if (type == typeof(TokenMac)) return new TokenMac(BytesOf(choose(path)));
         if (type == typeof(AuditHash)) return new AuditHash(BytesOf(choose(path)));

@@ -27,9 +27,11 @@ internal static class StateFields
     /// <summary>Fails with the first field in which a restored state differs from the original.</summary>
     public static void AssertRestored(MembershipState original, MembershipState restored)
     {
-        string[] ignored = CanRestoreOpenings(original) ? ["MembershipState.BrokenAtLoad"] : ["MembershipState.BrokenAtLoad", "Network.OpenedRevision"];
-        var difference = FindDifference(WithIndexedLeases(original), WithIndexedLeases(restored), ignored);
+        var difference = FindDifference(WithIndexedLeases(original), WithIndexedLeases(restored), "MembershipState.BrokenAtLoad", "Network.OpenedRevision");
         Assert.True(difference is null, $"The restored state differs at index {original.AppliedIndex}: {difference}");
+
+        // With a reused id, the loader can also find the opening of an earlier network, whose events are hidden anyway.
+        if (original.Header.LastNetworkId < original.Limits.MaxNetworkId) Assert.Equal(EventsBeforeOpening(original), EventsBeforeOpening(restored));
     }
 
     /// <summary>Describes the first difference between two values of one type; null if there is none.</summary>
@@ -72,8 +74,10 @@ internal static class StateFields
         }
     }
 
-    // The loader takes OpenedRevision from the audit trail. The value is exact until the trail is trimmed or network ids are reused.
-    private static bool CanRestoreOpenings(MembershipState state) => state.Tables.Audit.First <= 1 && state.Header.LastNetworkId < state.Limits.MaxNetworkId;
+    // The loader takes OpenedRevision from the audit trail, which may be trimmed, and has one revision per transaction. It must hide the same events.
+    private static IEnumerable<(NetworkId, int)> EventsBeforeOpening(MembershipState state) =>
+        from network in StoredRecords.Of(state).Networks.Values
+        select (network.Id, state.Tables.Audit.From(0).TakeWhile(record => record.Value.Revision < network.OpenedRevision).Count());
 
     // Replicas may defer different leases, so their expiry indexes are comparable only when none is deferred.
     private static MembershipState WithIndexedLeases(MembershipState state)
