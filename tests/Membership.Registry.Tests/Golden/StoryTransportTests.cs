@@ -2,6 +2,7 @@ using System.Net;
 using System.Text;
 using System.Text.RegularExpressions;
 using Membership.Protocol.Tokens;
+using Membership.Registry.Tests.Client;
 using Membership.Registry.Tests.Endpoint;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -16,10 +17,11 @@ public sealed class StoryTransportTests
     private const string Leader = "r1";
     private const string LaggingFollower = "r2";
 
-    // The first lists the voters, and the second allows a stale response. Another step sends get_node with the default consistency.
-    private static readonly string[] DependOnReplica = ["cluster_status", "get_node"];
+    // Without these fields, any replica answers a request once, from the latest state.
+    private static readonly Regex ReadOptions = new(""","(follow|consistency|max_lag_ms)":[^,}]+""");
 
-    private static readonly Regex CallFields = new(""","(any_order|follow)":true|,"call":\d+""");
+    // Without these fields, requests are applied and answered in order.
+    private static readonly Regex CallFields = new(""","(call|any_order)":[^,}]+""");
 
     [Theory]
     [InlineData(Leader)]
@@ -28,12 +30,9 @@ public sealed class StoryTransportTests
     {
         await using var cluster = new StoryCluster();
         await cluster.StartAsync(replica);
-        var actual = await StoryRecording.RunAsync(cluster.Replicas.AddressOf(Leader), async request =>
-        {
-            // A watch keeps sending, so each request has its own connection.
-            using var socket = await cluster.ConnectAsync();
-            return (await socket.AskAsync(request.Text)).Fields.GetRawText();
-        });
+        using var socket = await cluster.ConnectAsync();
+        var actual = await StoryRecording.RunAsync(
+            cluster.Replicas.AddressOf(Leader), async request => (await socket.AskAsync(ForAnyReplica(request))).Fields.GetRawText());
         AssertSameResponses(await StoryRecording.InProcessAsync(), actual);
         await cluster.Replicas.AgreeAsync(cluster.Replicas[Leader].Status.Revision);
     }
@@ -46,7 +45,7 @@ public sealed class StoryTransportTests
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = cluster.Url };
         var actual = await StoryRecording.RunAsync(cluster.Replicas.AddressOf(Leader), async request =>
         {
-            using var body = new StringContent(request.Text, Encoding.UTF8, "application/json");
+            using var body = new StringContent(ForAnyReplica(request), Encoding.UTF8, "application/json");
             using var response = await http.PostAsync($"/v1/{request.Type}", body);
             return await response.Content.ReadAsStringAsync();
         });
@@ -64,7 +63,6 @@ public sealed class StoryTransportTests
         AssertSameResponses(expected, await ReplayAsync(recorded, LaggingFollower, recorded.Count));
     }
 
-    // Without the call fields, each request gets one response, in order.
     private static async Task<List<StoryExchange>> ReplayAsync(List<StoryExchange> recorded, string replica, int window)
     {
         await using var cluster = new StoryCluster();
@@ -73,7 +71,7 @@ public sealed class StoryTransportTests
         List<StoryExchange> replayed = [];
         foreach (var batch in recorded.Chunk(window))
         {
-            await socket.SendTogetherAsync([.. batch.Select(exchange => CallFields.Replace(exchange.Request.Text, ""))]);
+            await socket.SendTogetherAsync([.. batch.Select(exchange => CallFields.Replace(ForAnyReplica(exchange.Request), ""))]);
             foreach (var exchange in batch) replayed.Add(exchange with { Response = (await socket.AnswerAsync()).Fields.GetRawText() });
         }
 
@@ -82,6 +80,8 @@ public sealed class StoryTransportTests
         return replayed;
     }
 
+    private static string ForAnyReplica(ScriptedRequest request) => ReadOptions.Replace(request.Text, "");
+
     private static IEnumerable<string> TypesOf(IEnumerable<StoryExchange> exchanges) => exchanges.Select(exchange => exchange.Request.Type);
 
     private static void AssertSameResponses(List<StoryExchange> expected, List<StoryExchange> actual)
@@ -89,8 +89,9 @@ public sealed class StoryTransportTests
         var (left, right) = (RowsOf(expected), RowsOf(actual));
         Assert.True(left.SetEquals(right), $"Missing: {string.Join('\n', left.Except(right))}\nExtra: {string.Join('\n', right.Except(left))}");
 
+        // The status lists the voters, and the reference run has only one.
         static HashSet<(string, string)> RowsOf(List<StoryExchange> exchanges) =>
-            [.. exchanges.Where(exchange => !DependOnReplica.Contains(exchange.Step)).SelectMany(exchange => exchange.ResponseRows)];
+            [.. exchanges.Where(exchange => exchange.Step != "cluster_status").SelectMany(exchange => exchange.ResponseRows)];
     }
 
     /// <summary>Three replicas at the time of the story. One of them serves TCP and HTTP.</summary>
@@ -99,12 +100,14 @@ public sealed class StoryTransportTests
         private readonly ClusterSecret _secret = CommandStory.NewSecret();
         private WebApplication? _web;
 
-        public ReplicaGroup Replicas { get; } = new(null, 3, clusterId: CommandStory.ClusterId);
+        public ReplicaGroup Replicas { get; } = new(null, 0, clusterId: CommandStory.ClusterId);
 
         public Uri Url => new(_web!.Urls.Single());
 
         public async Task StartAsync(string served)
         {
+            // The network is in memory. Its default addresses could collide with that of the story's reader.
+            for (var i = 1; i <= 3; i++) Replicas.Add(new($"r{i}", new IPEndPoint(IPAddress.Loopback, 10 + i), new IPEndPoint(IPAddress.Loopback, 20 + i)));
             var offset = CommandStory.Time - DateTimeOffset.UtcNow;
             foreach (var clock in Replicas.Clocks.Values) clock.Offset = offset;
             await Replicas.FoundAsync();
