@@ -12,6 +12,7 @@ namespace Membership.Cluster.Tests.ClientProtocol;
 /// Checks every field of the responses that the golden rows lack: those to members and anonymous callers, and to requests that change nothing. It need not
 /// list every command, because <c>StoryTransportTests</c> does.
 /// </summary>
+[Trait("Category", "Extended")]
 public sealed class ResponseVariantTests(ITestOutputHelper output)
 {
     private const string Rules = """{"links":3,"cycle":"24h","prune":1,"fill":2,"prune_by":"age","fill_how":"random"}""";
@@ -27,6 +28,7 @@ public sealed class ResponseVariantTests(ITestOutputHelper output)
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    public async Task Each_variant_is_answered_as_specified(bool byLeader)
     {
         await using var group = await ServedGroup.StartAsync(output);
         var replica = byLeader ? await group.Replicas.LeaderAsync() : await group.Replicas.FollowerAsync();

@@ -13,6 +13,7 @@ namespace Membership.Cluster.Tests.ClientProtocol;
 /// <summary>The answers must not depend on the replica or on pipelining.</summary>
 public sealed class SameAnswersTests(ITestOutputHelper output)
 {
+    [Trait("Category", "Extended")]
     [Fact]
     public async Task A_lagging_follower_gives_the_same_answers_as_the_leader()
     {

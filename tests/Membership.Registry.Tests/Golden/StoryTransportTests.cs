@@ -12,6 +12,7 @@ using Microsoft.Extensions.Logging;
 namespace Membership.Registry.Tests.Golden;
 
 /// <summary>The responses to the <see cref="CommandStory"/> do not depend on the transport, the replica or pipelining.</summary>
+[Trait("Category", "Extended")]
 public sealed class StoryTransportTests
 {
     private const string Leader = "r1";
