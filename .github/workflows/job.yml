@@ -12,6 +12,10 @@ on:
       minutes:
         type: number
         required: true
+      output:
+        description: A folder to upload for later jobs, as the artifact NAME-output.
+        type: string
+        default: ''
 
 permissions:
   contents: read
@@ -47,3 +51,9 @@ jobs:
           path: |
             artifacts/results
             artifacts/faults
+      - uses: actions/upload-artifact@v7
+        if: inputs.output != ''
+        with:
+          name: ${{ inputs.name }}-output
+          path: ${{ inputs.output }}
+          if-no-files-found: error

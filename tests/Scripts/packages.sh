@@ -14,6 +14,7 @@ check_bundled_licences() {
   local tool=$1 files listed library id
   files=$(unzip -Z1 "$tool")
   grep -q '^tools/' <<<"$files" || return 0
+  grep -q '^tools/.*/licenses/Membership/LICENSE$' <<<"$files" || { echo "$tool has no licence of its own next to the program"; exit 1; }
   listed=$(unzip -p "$tool" 'tools/*/licenses/THIRD-PARTY-NOTICES.txt' | sed -n 's/^Packages: //p' | tr ' ' '\n') || { echo "$tool has no notices"; exit 1; }
   while read -r library; do
     id=$(origin "$tool" "$library")

@@ -1,0 +1,44 @@
+name: Release
+
+on:
+  push:
+    tags: ['v[0-9]*']
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    uses: ./.github/workflows/job.yml
+    with:
+      name: test
+      command: .ci/run test
+      minutes: 40
+
+  pack:
+    uses: ./.github/workflows/job.yml
+    with:
+      name: pack
+      command: .ci/publish pack "$GITHUB_REF_NAME"
+      minutes: 40
+      output: artifacts/packages
+
+  # Only this job gets the API key. It pushes the packages that were tested, and builds nothing.
+  publish:
+    needs: [test, pack]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    environment: release
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      - uses: actions/download-artifact@v7
+        with:
+          name: pack-output
+          path: artifacts/packages
+      # A conflict fails the first attempt. Rerunning the job completes an interrupted push.
+      - run: .ci/publish push nuget.org --api-key "${NUGET_API_KEY:?}" ${{ github.run_attempt != '1' && '--skip-duplicate' || '' }}
+        env:
+          NUGET_API_KEY: ${{ secrets.NUGET_API_KEY }}
