@@ -147,7 +147,8 @@ public sealed partial class MembershipClient
         NetworkId network, QueryOptions? options = null, CancellationToken cancel = default) =>
         EnumerateAsync(async (page, stop) => (await ListMemberTagsAsync(network, page, stop).ConfigureAwait(false)).Require(), options, cancel);
 
-    private static MemberTags TagsOfOne(ListPage<MemberTags> page) => page.Items is [var one] ? one : throw new InvalidDataException("The answer has no readable field tags.");
+    private static MemberTags TagsOfOne(ListPage<MemberTags> page) =>
+        page.Items is [var one] ? one : throw new InvalidDataException("The response has no readable field tags.");
 
     // A replica of an older release ignores the selection, and shows no external ids. One before 0.7.0 ignores only the demand for an exact match.
     private static ListPage<MemberInfo> Selected(ListPage<MemberInfo> page, NodeSelection selection) =>

@@ -165,7 +165,8 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
     public async Task<ClientOutcome<T>> RepeatAsync<T>(ClientOutcome<T> outcome, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(outcome);
-        if (outcome.Sent is not { Request.Id: { } id } sent) throw new ArgumentException("A query cannot be repeated: send it again.", nameof(outcome));
+        if (outcome.Sent is not { Request.Id: { } id } sent)
+            throw new ArgumentException("A query cannot be retried by request id: send it again.", nameof(outcome));
         if (sent.Request.Stamp.Session != _session && !id.IsOfKey) throw new ArgumentException("The request was sent by another client.", nameof(outcome));
         if (!sent.Request.IsSigned && RepeatTimeLeft(sent.Request) <= TimeSpan.Zero) return new Unknown<T>(sent);
         if (!id.IsOfKey) _session.Reopen(sent.Request.Stamp);

@@ -5,7 +5,7 @@ using Membership.Queries;
 
 namespace Membership.Client;
 
-/// <summary>Keeps the current peers of one node, until it is disposed or the node's access ends.</summary>
+/// <summary>Keeps the current peers of one node, until it is disposed or the node's access is revoked.</summary>
 /// <remarks>
 /// A failure empties the list only when the node or its membership is gone, or its key was replaced. After any other failure, the object keeps the last list,
 /// and tries again with pauses that grow to ten seconds. A suspension is not a failure: the list is empty until the node is resumed. Thread-safe.
@@ -34,14 +34,14 @@ public sealed class PeerList : IAsyncDisposable
     /// <summary>The revision of the last update of <see cref="Current"/>.</summary>
     public ulong Revision => _stage.Revision;
 
-    /// <summary>The reason why the list is not current: no replica answers, the registry refuses, or the access has ended. Otherwise null.</summary>
+    /// <summary>The reason why the list is not current: no replica responds, the registry rejects the stream, or access was revoked. Otherwise null.</summary>
     public Exception? Failure => _stage.Failure;
 
     /// <summary>Starts to follow the peers, and returns when the first list has arrived.</summary>
     /// <param name="membership">A client of the node itself or of an admin.</param>
     /// <param name="selection">The node, and the values to include.</param>
-    /// <param name="cancel">Ends the wait for the first list.</param>
-    /// <exception cref="MembershipRequestException">The registry refused the stream, or no replica answered in time.</exception>
+    /// <param name="cancel">Cancels the wait for the first list.</param>
+    /// <exception cref="MembershipRequestException">The registry rejected the stream, or no replica responded in time.</exception>
     public static Task<PeerList> StartAsync(IMembership membership, PeerSelection selection, CancellationToken cancel = default) =>
         StartAsync(membership, selection, TimeProvider.System, cancel);
 
@@ -68,7 +68,7 @@ public sealed class PeerList : IAsyncDisposable
     /// Returns the current list as added peers, and then each difference from the previous item. A change of <see cref="Self"/> is a difference, too.
     /// A slow caller gets merged changes. The sequence ends when the object is disposed.
     /// </summary>
-    /// <exception cref="MembershipRequestException">The access has ended. The last item has removed all peers.</exception>
+    /// <exception cref="MembershipRequestException">Access was revoked. The last item has removed all peers.</exception>
     /// <exception cref="ObjectDisposedException">The client was disposed.</exception>
     public async IAsyncEnumerable<PeerChanges> ReadChangesAsync([EnumeratorCancellation] CancellationToken cancel = default)
     {
@@ -85,7 +85,7 @@ public sealed class PeerList : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends the stream. <see cref="Current"/> keeps the last list.</summary>
+    /// <summary>Closes the stream. <see cref="Current"/> keeps the last list.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync().ConfigureAwait(false);

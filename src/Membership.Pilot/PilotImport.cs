@@ -13,7 +13,7 @@ public static class PilotImport
     /// <summary>Reads, checks and translates a state file. Equal files and options give equal states, except for the random salts of tokens.</summary>
     /// <param name="stateFile">A stream at the first byte of the file. The stream must end with the file.</param>
     /// <param name="options">The secret of the new cluster, and the decisions of the operator.</param>
-    /// <param name="cancel">Ends the import early.</param>
+    /// <param name="cancel">Cancels the import early.</param>
     /// <exception cref="PilotStateException">The file or an option is invalid. <see cref="PilotStateException.Problem"/> has the reason.</exception>
     /// <exception cref="OperationCanceledException">The import was cancelled.</exception>
     public static PilotImportResult Read(Stream stateFile, PilotImportOptions options, CancellationToken cancel = default)

@@ -14,7 +14,7 @@ public sealed partial class MembershipReplica
     /// begins only after the previous one has returned.
     /// </summary>
     /// <param name="work">The work. It must return, or throw an <see cref="OperationCanceledException"/>, soon after <see cref="Leadership.Ended"/>.</param>
-    /// <param name="token">Ends the work and the call.</param>
+    /// <param name="token">Cancels the work and the call.</param>
     /// <returns>A task that completes when the token is cancelled or the replica stops. It fails when the work throws while this replica leads.</returns>
     /// <exception cref="InvalidOperationException">The replica is not started.</exception>
     public async Task RunAsLeaderAsync(Func<Leadership, Task> work, CancellationToken token = default)

@@ -23,10 +23,10 @@ public sealed partial class MembershipReplica
     /// </summary>
     /// <remarks>A cluster has at most 100 readers. They need version 0.4.0 or later on every voter.</remarks>
     /// <param name="reader">The reader, and the address at which the others reach its peer channel.</param>
-    /// <param name="token">Ends the wait. The change may still happen.</param>
+    /// <param name="token">Cancels the wait. The change may still happen.</param>
     /// <exception cref="ArgumentException">The reader's id does not consist of 1 to 64 characters of <c>a-z 0-9 -</c>, or its address is invalid.</exception>
     /// <exception cref="ClusterChangeException">The change is not possible now. Nothing was changed.</exception>
-    /// <exception cref="ReplicaUnavailableException">No leader answered in time. The change may or may not be done.</exception>
+    /// <exception cref="ReplicaUnavailableException">No leader responded in time. The change may or may not be done.</exception>
     /// <exception cref="InvalidOperationException">The replica is not started.</exception>
     public Task AddReaderAsync(ReplicaAddress reader, CancellationToken token = default)
     {

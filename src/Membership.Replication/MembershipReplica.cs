@@ -44,8 +44,8 @@ public sealed partial class MembershipReplica : IAsyncDisposable
     }
 
     /// <summary>
-    /// Completes when a fault has stopped the replica for good. Does not complete when the owner stops the replica. After a fault the replica does not lead,
-    /// vote or confirm anything. End the process, or dispose the replica.
+    /// Completes when a fatal error has stopped the replica permanently. Does not complete when the owner stops the replica. After a fatal error the replica
+    /// does not lead, vote or confirm anything. End the process, or dispose the replica.
     /// </summary>
     public Task<ReplicaFault> Fault => _fault.Task;
 
@@ -142,7 +142,7 @@ public sealed partial class MembershipReplica : IAsyncDisposable
     /// This pins the state as <see cref="State"/> does. Calling it per event or request makes applying about four times slower, so use
     /// <see cref="ReadAsync{TArgument, T}"/> there.
     /// </remarks>
-    /// <param name="token">Ends the wait.</param>
+    /// <param name="token">Cancels the wait.</param>
     /// <exception cref="ReplicaUnavailableException">No leader with a majority confirmed the read in time. Retry.</exception>
     /// <exception cref="InvalidOperationException">The replica is not started.</exception>
     public async Task<MembershipState> ReadAsync(CancellationToken token = default)
@@ -157,7 +157,7 @@ public sealed partial class MembershipReplica : IAsyncDisposable
     /// </summary>
     /// <param name="argument">An argument for <paramref name="read"/>.</param>
     /// <param name="read">Reads the state. It must not keep the state or a lazy sequence of it.</param>
-    /// <param name="token">Ends the wait.</param>
+    /// <param name="token">Cancels the wait.</param>
     /// <exception cref="ReplicaUnavailableException">No leader with a majority confirmed the read in time. Retry.</exception>
     /// <exception cref="InvalidOperationException">The replica is not started.</exception>
     public async Task<T> ReadAsync<TArgument, T>(TArgument argument, Func<MembershipState, TArgument, T> read, CancellationToken token = default)
@@ -171,7 +171,7 @@ public sealed partial class MembershipReplica : IAsyncDisposable
     /// <see cref="ProposeAsync(Mutation, Actor, CancellationToken)"/>.
     /// </summary>
     /// <remarks>This pins the state, which slows writes as <see cref="State"/> does. Per request, use <see cref="TryReadAsync{TArgument, T}"/>.</remarks>
-    /// <param name="token">Ends the wait with an <see cref="OperationCanceledException"/>.</param>
+    /// <param name="token">Cancels the wait with an <see cref="OperationCanceledException"/>.</param>
     /// <returns>The state, or <see cref="Code.Unavailable"/>: retry.</returns>
     /// <exception cref="InvalidOperationException">The replica is not started.</exception>
     public async Task<QueryResult<MembershipState>> TryReadAsync(CancellationToken token = default)
@@ -189,7 +189,7 @@ public sealed partial class MembershipReplica : IAsyncDisposable
     /// <summary>Does the same as <see cref="ReadAsync{TArgument, T}"/>, but returns a code when the cluster is unavailable.</summary>
     /// <param name="argument">An argument for <paramref name="read"/>.</param>
     /// <param name="read">A query, such as <see cref="Viewer.ListNodes"/>. It must not keep the state or a lazy sequence of it.</param>
-    /// <param name="token">Ends the wait with an <see cref="OperationCanceledException"/>.</param>
+    /// <param name="token">Cancels the wait with an <see cref="OperationCanceledException"/>.</param>
     /// <returns>The result of the query, or <see cref="Code.Unavailable"/>: retry.</returns>
     /// <exception cref="InvalidOperationException">The replica is not started.</exception>
     public async Task<QueryResult<T>> TryReadAsync<TArgument, T>(
@@ -215,7 +215,7 @@ public sealed partial class MembershipReplica : IAsyncDisposable
     /// writes that snapshot if necessary.
     /// </param>
     /// <param name="length">The greatest number of bytes, at least 1.</param>
-    /// <param name="token">Ends the wait.</param>
+    /// <param name="token">Cancels the wait.</param>
     /// <returns>Null when the file does not exist: nothing was applied yet, or newer snapshots have replaced it.</returns>
     /// <exception cref="ReplicaUnavailableException">The replica is in quarantine, has stopped, or is being stopped.</exception>
     /// <exception cref="IOException">The file cannot be written or read.</exception>
@@ -246,7 +246,7 @@ public sealed partial class MembershipReplica : IAsyncDisposable
     /// another replica returned that item. The call waits for a revision that is not reached yet.
     /// </param>
     /// <param name="filter">Selects events; null for all.</param>
-    /// <param name="token">Ends the sequence with an <see cref="OperationCanceledException"/>.</param>
+    /// <param name="token">Cancels the sequence with an <see cref="OperationCanceledException"/>.</param>
     /// <exception cref="ReplicaUnavailableException">
     /// The replica has stopped, or is in quarantine, see <see cref="ReplicaStatus.Divergence"/>. Watch another replica from the same revision.
     /// </exception>
@@ -276,7 +276,7 @@ public sealed partial class MembershipReplica : IAsyncDisposable
 
     /// <summary>Waits until there are events from a revision on, for <see cref="ReadEvents"/>. Also returns when these events are gone.</summary>
     /// <param name="fromRevision">The first revision: <see cref="EventPage.NextRevision"/> of the last page.</param>
-    /// <param name="token">Ends the wait.</param>
+    /// <param name="token">Cancels the wait.</param>
     /// <exception cref="ReplicaUnavailableException">The replica has stopped or is in quarantine.</exception>
     /// <exception cref="InvalidOperationException">The replica is not started.</exception>
     public async ValueTask WaitForEventsAsync(ulong fromRevision, CancellationToken token = default)
@@ -293,13 +293,13 @@ public sealed partial class MembershipReplica : IAsyncDisposable
     }
 
     /// <summary>
-    /// Removes a reader, or a replica's vote. The request goes to the leader. The removed replica is informed and stops with a fault. This is the first step of
-    /// replacing a replica. If the replica to remove is the leader, it first hands leadership over. Does nothing for a former voter.
+    /// Removes a reader, or a replica's vote. The request goes to the leader. The removed replica is informed and stops with a fatal error. This is the first
+    /// step of replacing a replica. If the replica to remove is the leader, it first hands leadership over. Does nothing for a former voter.
     /// </summary>
     /// <param name="replicaId">The replica.</param>
-    /// <param name="token">Ends the wait. The change may still happen.</param>
+    /// <param name="token">Cancels the wait. The change may still happen.</param>
     /// <exception cref="ClusterChangeException">The change is not possible now. Nothing was changed.</exception>
-    /// <exception cref="ReplicaUnavailableException">No leader answered in time. The change may or may not be done.</exception>
+    /// <exception cref="ReplicaUnavailableException">No leader responded in time. The change may or may not be done.</exception>
     /// <exception cref="InvalidOperationException">The replica is not started.</exception>
     public Task RemoveReplicaAsync(string replicaId, CancellationToken token = default)
     {
@@ -314,10 +314,10 @@ public sealed partial class MembershipReplica : IAsyncDisposable
     /// </summary>
     /// <remarks>A cluster has at most five voters. More than three need version 0.4.0 or later on every voter.</remarks>
     /// <param name="replica">The replica, and the addresses at which the others reach it.</param>
-    /// <param name="token">Ends the wait. The running attempt may still succeed, but no further attempt starts.</param>
+    /// <param name="token">Cancels the wait. The running attempt may still succeed, but no further attempt starts.</param>
     /// <exception cref="ArgumentException">The replica's id does not consist of 1 to 64 characters of <c>a-z 0-9 -</c>.</exception>
     /// <exception cref="ClusterChangeException">The change is not possible now. Nothing was changed.</exception>
-    /// <exception cref="ReplicaUnavailableException">No leader answered in time. The change may or may not be done.</exception>
+    /// <exception cref="ReplicaUnavailableException">No leader responded in time. The change may or may not be done.</exception>
     /// <exception cref="InvalidOperationException">The replica is not started.</exception>
     public Task AddReplicaAsync(ReplicaAddress replica, CancellationToken token = default)
     {
@@ -331,16 +331,16 @@ public sealed partial class MembershipReplica : IAsyncDisposable
     /// leads, and at once when it already does.
     /// </summary>
     /// <param name="replicaId">The successor; null to let the leader choose another voter.</param>
-    /// <param name="token">Ends the wait. The change may still happen.</param>
+    /// <param name="token">Cancels the wait. The change may still happen.</param>
     /// <exception cref="ClusterChangeException">The successor cannot lead now. Nothing was changed.</exception>
-    /// <exception cref="ReplicaUnavailableException">No leader answered in time. Check which replica leads.</exception>
+    /// <exception cref="ReplicaUnavailableException">No leader responded in time. Check which replica leads.</exception>
     /// <exception cref="InvalidOperationException">The replica is not started.</exception>
     public Task TransferLeadershipAsync(string? replicaId = null, CancellationToken token = default) =>
         Engine.ChangeRouter.RunAsync(ClusterChange.Transfer(replicaId), token);
 
     /// <summary>Returns the status of all known replicas. Each replica is asked, so the call takes up to a second.</summary>
     /// <remarks><see cref="ReplicaReport.ToleranceOf"/> computes from the reports how many more failures the cluster survives.</remarks>
-    /// <param name="token">Ends the wait.</param>
+    /// <param name="token">Cancels the wait.</param>
     /// <returns>The reports, ordered by replica id. They include the report of this replica.</returns>
     /// <exception cref="InvalidOperationException">The replica is not started.</exception>
     public Task<ImmutableArray<ReplicaReport>> ClusterStatusAsync(CancellationToken token = default) => Engine.Report.AskAsync(withReaders: true, token);

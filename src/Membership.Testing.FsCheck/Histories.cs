@@ -14,16 +14,16 @@ namespace Membership.Testing.FsCheck;
 /// </remarks>
 public static class Histories
 {
-    /// <summary>Members come and go, and change their roles. The clock stands still.</summary>
+    /// <summary>Members come and go, and change their roles. The clock does not advance.</summary>
     public static Arbitrary<History> OfRoles { get; } = Themes.Roles.OnNewestVersion;
 
-    /// <summary>Networks fill up and change their names, and tagged members leave and return. The clock stands still.</summary>
+    /// <summary>Networks fill up and change their names, and tagged members leave and return. The clock does not advance.</summary>
     public static Arbitrary<History> OfMembers { get; } = Themes.Members.OnNewestVersion;
 
     /// <summary>The inbox of <c>n2</c> fills up, and the clock moves to the end of invites.</summary>
     public static Arbitrary<History> OfInboxes { get; } = Themes.Inboxes.OnNewestVersion;
 
-    /// <summary>Every request that a client can send. The clock stands still.</summary>
+    /// <summary>Every request that a client can send. The clock does not advance.</summary>
     public static Arbitrary<History> OfRequests { get; } = Themes.Requests.OnNewestVersion;
 
     /// <summary>Every request, a moving clock, nodes and memberships that expire, and snapshots.</summary>

@@ -157,7 +157,7 @@ public sealed class MembershipTestCluster : IAsyncDisposable
 
     /// <summary>
     /// Moves <see cref="Time"/> ahead at once, and commits an entry with the new time. Invites, join keys, memberships and nodes then have
-    /// expired if their end has come. Timers do not fire earlier. The outcomes that are kept for repeated requests age by at most 10 s.
+    /// expired if their expiry has passed. Timers do not fire earlier. The outcomes that are kept for retries age by at most 10 s.
     /// </summary>
     /// <remarks>An <see cref="Enrolment"/> that this process creates without a time counts as created at <see cref="Time"/>.</remarks>
     /// <param name="time">The time that passes.</param>
@@ -178,7 +178,7 @@ public sealed class MembershipTestCluster : IAsyncDisposable
         });
     }
 
-    /// <summary>Ends all cuts, and returns when the replicas that run have caught up.</summary>
+    /// <summary>Heals all partitions, and returns when the running replicas have caught up.</summary>
     public Task HealAsync() => Topology.HealAsync();
 
     /// <summary>

@@ -16,7 +16,7 @@ public static class MembershipEnrolmentEndpoints
 {
     /// <summary>
     /// Serves <c>POST</c> with an <see cref="Enrolment"/> as its JSON body of at most 4 KiB. The route needs no credential, and has the limits of the
-    /// registry's own endpoint. Each refusal is answered with its code, as by <see cref="MembershipRouteConventions.WithMembershipProblems"/>.
+    /// registry's own endpoint. Each rejection is returned with its code, as by <see cref="MembershipRouteConventions.WithMembershipProblems"/>.
     /// </summary>
     /// <remarks>
     /// Call <c>RequireAuthorization</c> or <c>AllowAnonymous</c> on the route or its group. Until then, a host with a fallback policy logs a warning at
@@ -28,7 +28,7 @@ public static class MembershipEnrolmentEndpoints
     /// </code></example>
     /// <param name="endpoints">The application, or a group of its routes.</param>
     /// <param name="pattern">The path of the route.</param>
-    /// <param name="answer">Calls <see cref="EnrolmentContext.EnrolAsync"/>, and returns the answer. Only that call checks the join key.</param>
+    /// <param name="answer">Calls <see cref="EnrolmentContext.EnrolAsync"/>, and returns the response. Only that call checks the join key.</param>
     /// <returns>The route, so that the application can add conventions to it.</returns>
     /// <exception cref="InvalidOperationException">The application has no registry.</exception>
     public static IEndpointConventionBuilder MapMembershipEnrolment(

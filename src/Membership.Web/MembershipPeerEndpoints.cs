@@ -12,16 +12,16 @@ using Microsoft.AspNetCore.Routing;
 
 namespace Microsoft.AspNetCore.Builder;
 
-/// <summary>Adds a node's stream of peers to a web application.</summary>
+/// <summary>Adds a node's peer stream to a web application.</summary>
 public static class MembershipPeerEndpoints
 {
     /// <summary>
-    /// Answers the signed GET request of a node with its peers, and then with their changes, as server-sent events. Each event is a page of
+    /// Responds to the signed GET request of a node with its peers, and then with their changes, as server-sent events. Each event is a page of
     /// <c>watch_peers</c> with the host's JSON for each peer. A node resumes with the header <c>Last-Event-ID</c>. The limits are those of the registry's own
     /// endpoint. The host needs <c>AddNodeSignatures</c>.
     /// </summary>
     /// <remarks>
-    /// The stream ends when a <see cref="MemberRequirement"/> of the route no longer holds, also by a suspension. Without such a requirement, a suspended
+    /// The stream closes when a <see cref="MemberRequirement"/> of the route no longer holds, also by a suspension. Without such a requirement, a suspended
     /// node keeps its stream with an empty list. A node that resumes a stream after a change of the function's results gets a new list.
     /// </remarks>
     /// <param name="endpoints">The application, or a group of its routes.</param>

@@ -33,9 +33,9 @@ public static class MembershipRouteConventions
     }
 
     /// <summary>
-    /// Answers a <see cref="MembershipRequestException"/> with problem details (RFC 9457), so that the routes can call <see cref="ClientOutcome{T}.Require"/>.
-    /// The details have the status of the code, the member <c>code</c>, and <c>field</c>, <c>step</c>, <c>condition</c> and <c>expires_at</c> where they apply.
-    /// A <see cref="ReplicaUnavailableException"/> gets the code <c>unavailable</c>.
+    /// Responds to a <see cref="MembershipRequestException"/> with problem details (RFC 9457), so that the routes can call
+    /// <see cref="ClientOutcome{T}.Require"/>. The details have the status of the code, the member <c>code</c>, and <c>field</c>, <c>step</c>, <c>condition</c>
+    /// and <c>expires_at</c> where they apply. A <see cref="ReplicaUnavailableException"/> gets the code <c>unavailable</c>.
     /// </summary>
     /// <remarks>This includes the exceptions of a returned <see cref="IAsyncEnumerable{T}"/>, until its first item has been written.</remarks>
     /// <param name="routes">The routes.</param>

@@ -90,7 +90,7 @@ public sealed class LiveStatusTests(PageBrowser browser) : IAsyncLifetime
     {
         Replicas.Start("a", cluster, Replicas.Ids, ["--page", $"{_port}", .. more]);
         await Replicas.AgreeAsync();
-        await Replicas.LoggedAsync("a", "The page is at");
+        await Replicas.LoggedAsync("a", "The dashboard is at");
     }
 
     private async Task RegisterAsync(string name) =>

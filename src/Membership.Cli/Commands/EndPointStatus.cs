@@ -41,7 +41,7 @@ internal sealed record EndPointStatus(ReplicaEndPoint EndPoint, StatusAnswer? St
         List<ConnectionFailure> failures = [.. reports.Select(report => report.Failure).OfType<ConnectionFailure>()];
         if (failures.Count > 0) throw RegistryErrors.NoReplica(failures);
         var endPoints = string.Join(", ", registry.EndPoints);
-        throw new ToolException(ExitCode.Unavailable, Code.Unavailable.ToName(), $"no replica answers at {endPoints}, {Advice.For(ConnectionFault.Refused)}");
+        throw new ToolException(ExitCode.Unavailable, Code.Unavailable.ToName(), $"no replica responds at {endPoints}, {Advice.For(ConnectionFault.Refused)}");
     }
 
     private static async Task<EndPointStatus> ReadAsync(

@@ -57,9 +57,9 @@ internal sealed record HealthCheck(string Name, string Subject, string? Problem)
         yield return new("cluster_time", Cluster, nearest switch
         {
             _ when nearest > ClockTolerance =>
-                $"{Distance(nearest)} the replicas' clocks, so signed changes are refused: 'membership cluster correct-time' sets it back",
+                $"{Distance(nearest)} the replicas' clocks, so signed writes are rejected: 'membership cluster correct-time' sets it back",
             _ when nearest < -3 * ClockTolerance && !mayBeBehind =>
-                $"{Distance(nearest)} the replicas' clocks, so signed changes are refused: 'membership cluster transfer-leader' corrects it",
+                $"{Distance(nearest)} the replicas' clocks, so signed writes are rejected: 'membership cluster transfer-leader' corrects it",
             _ => null,
         });
     }

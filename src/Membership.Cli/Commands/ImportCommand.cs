@@ -191,7 +191,7 @@ internal static class ImportCommand
         var (code, advice) = e.Problem switch
         {
             PilotStateProblem.Foreign => ("state_foreign", "use the file that the Pilot registry writes with -store"),
-            PilotStateProblem.Newer => ("state_newer", "use a newer version of this tool"),
+            PilotStateProblem.Newer => ("state_newer", "use a newer version of the CLI"),
             PilotStateProblem.ChecksumWrong => ("state_changed", "use another copy, or set --ignore-checksum if the file was edited on purpose"),
             PilotStateProblem.TooLarge => ("state_too_large", "remove unused nodes or networks in the old registry, or use more memory"),
             PilotStateProblem.OwnerInvalid => ("wrong_argument", "correct --owner"),

@@ -47,7 +47,7 @@ internal static class NetworkFiles
 
     public static PreAssignment ReadRole(JsonFile file, JsonObject fields)
     {
-        if (fields["external_id"] is not { Token: JsonTokenType.String } id) throw file.Wrong(fields, new("external_id", "must be a text"));
+        if (fields["external_id"] is not { Token: JsonTokenType.String } id) throw file.Wrong(fields, new("external_id", "must be a string"));
         var role = fields["role"];
 
         // The registry refuses an owner with a code of its own.

@@ -141,7 +141,7 @@ internal sealed partial class PlanFile
         if (!fields["node_id"].TryGetNumber(int.MaxValue, out var node) || node == 0) throw Wrong(fields, "node_id", "must be the id of a node");
         Role? role = TextOf(fields, "role") is not { } word ? null
             : word.Length > 0 && RoleText.TryParse(word, out var known) ? known : throw Wrong(fields, "role", "must be owner, admin or member");
-        var tags = ListOf(fields, "tags", tag => tag.Token == JsonTokenType.String ? tag.ToText() : throw Wrong(tag, "each of tags must be a text"));
+        var tags = ListOf(fields, "tags", tag => tag.Token == JsonTokenType.String ? tag.ToText() : throw Wrong(tag, "each tag must be a string"));
         return new(new((uint)node), role, tags)
         {
             Expiry = ReadExpiry(fields),
@@ -182,7 +182,7 @@ internal sealed partial class PlanFile
     {
         { IsAbsent: true } => null,
         { Token: JsonTokenType.String } text => text.ToText(),
-        _ => throw Wrong(fields, name, "must be a text"),
+        _ => throw Wrong(fields, name, "must be a string"),
     };
 
     private uint NumberOf(JsonValue value, string name) =>

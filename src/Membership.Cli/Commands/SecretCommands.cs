@@ -101,7 +101,7 @@ internal static class SecretCommands
     {
         var replicas = (await registry.Client.GetClusterStatusAsync(cancel)).Require().Where(replica => replica.Role != "removed").ToList();
         if (replicas.Max(replica => replica.Progress?.Version) is < SinceStateVersion and var version)
-            throw TooEarly($"the state has version {version}, complete the upgrade to version {SinceStateVersion}, and end its hold");
+            throw TooEarly($"the state has version {version}, complete the upgrade to version {SinceStateVersion}, and remove the hold");
         var behind = replicas.Where(replica => (replica.SecretId, replica.OtherSecretId) != (secret.Id, secret.Other?.Id)).Select(replica => replica.Replica).ToList();
         if (behind.Count > 0)
             throw TooEarly($"not every replica runs with this file, start {string.Join(" and ", behind)} with it, or remove a replica that is lost");

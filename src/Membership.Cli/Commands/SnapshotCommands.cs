@@ -140,7 +140,7 @@ internal static class SnapshotCommands
         if (backup.Header.ClusterId == cluster.ClusterId)
         {
             context.Confirm(
-                $"the backup is from cluster {cluster.ClusterId} itself, which is correct only for the other first replicas of a recovered cluster "
+                $"the backup is from cluster {cluster.ClusterId} itself, which is correct only for the other initial replicas of a recovered cluster "
                 + "that have never run");
         }
 

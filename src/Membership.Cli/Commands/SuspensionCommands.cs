@@ -69,7 +69,7 @@ internal static class SuspensionCommands
 
         if (await reads.NodeAsync(node) is not { IsSuspended: true }) return;
         context.Terminal.WriteError(
-            $"warning: node {node} is still suspended in all networks, a registry admin can end this with 'membership node resume {node}'");
+            $"warning: node {node} is still suspended in all networks, a registry admin can lift this with 'membership node resume {node}'");
     }
 
     private static async Task ResumeNodeAsync(CommandContext context, RegistryConnection registry)

@@ -64,7 +64,7 @@ internal static class WatchCommand
     }
 
     private static string ToText(Fields item) => item["type"] is Present
-        ? $"{item["revision"]} earlier events are gone; present state: networks {TextFormat.Of(item["networks"])}"
+        ? $"{item["revision"]} earlier events are gone; current state: networks {TextFormat.Of(item["networks"])}"
         : $"{item["time"]} {item["revision"]} {item["actor"]} {item["action"]} {TextFormat.Of(item["attributes"])}";
 
     // The name of a person appears as it does in the audit record.

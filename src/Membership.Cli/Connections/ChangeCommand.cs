@@ -13,7 +13,7 @@ internal sealed class ChangeCommand(string path, string description, IEnumerable
     {
         Description = "make retries safe: for up to 24 hours, the same write with the same key is applied only once and returns the original result",
         HelpName = "TEXT",
-        CustomParser = Parsing.Of<string>(word => RequestId.IsIdempotencyKey(word) ? word : null, "a text of 1 to 256 bytes"),
+        CustomParser = Parsing.Of<string>(word => RequestId.IsIdempotencyKey(word) ? word : null, "a string of 1 to 256 bytes"),
     };
 
     /// <summary>Explains a change in the audit trail.</summary>

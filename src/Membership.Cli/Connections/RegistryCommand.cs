@@ -50,7 +50,7 @@ internal class RegistryCommand(
     private static async Task ShowAgeAsync(CommandContext context, RegistryConnection registry)
     {
         if ((await registry.Client.ListNetworksAsync(new() { Limit = 1, Consistency = Consistency.Stale }, context.Cancel)).Age is { } age)
-            context.Terminal.WriteError($"note: a reader has answered, and its state is {age.TotalSeconds:0.0} s old");
+            context.Terminal.WriteError($"note: this result is from a reader, and its state is {age.TotalSeconds:0.0} s old");
     }
 }
 

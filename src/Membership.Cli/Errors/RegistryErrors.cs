@@ -28,7 +28,7 @@ internal static class RegistryErrors
         {
             Code.Unavailable => "no replica can serve the request now",
             { } known => known.ToText().Replace(TryAgain, "", StringComparison.Ordinal),
-            null => "refused with a code that this tool does not know",
+            null => "rejected with a code that this version of the CLI does not know",
         };
         var detail = refused.Detail?.TrimEnd('.') ?? refused.Field ?? (refused.Failures.Count > 0 ? string.Join("; ", refused.Failures) : null);
         if (detail is not null) message += $" ({detail})";
@@ -48,7 +48,7 @@ internal static class RegistryErrors
         var remedy = Advice.For(failures.Max(failure => failure.Fault));
         var message = failures is [var only]
             ? only.Text
-            : $"no replica answers at {string.Join(", ", failures.Select(failure => failure.Replica))} ({string.Join("; ", failures)})";
+            : $"no replica responds at {string.Join(", ", failures.Select(failure => failure.Replica))} ({string.Join("; ", failures)})";
         return new(ExitCode.Unavailable, Code.Unavailable.ToName(), $"{message}, {remedy}");
     }
 }

@@ -63,7 +63,7 @@ internal sealed class OfflineCommand(string path, string description, IEnumerabl
         OfflineProblem.SnapshotDamaged when e.InnerException is SnapshotFormatException { Offset: 0 } =>
             "use a backup or a replica's folder; 'membership import' makes a backup from the state file of a Pilot registry",
         OfflineProblem.SnapshotDamaged => "use another backup or a replica's folder",
-        OfflineProblem.NewerFormat => "use a newer version of this tool",
+        OfflineProblem.NewerFormat => "use a newer version of the CLI",
         OfflineProblem.OtherSecret => "use the secret file of the old cluster, or set --new-secret to give up all tokens of networks",
         OfflineProblem.RevisionGone => "use a later revision",
         OfflineProblem.RevisionAhead => "use an earlier revision",

@@ -70,7 +70,7 @@ internal sealed class CommandLine(IEnumerable<ToolCommand> commands)
         OperationCanceledException when stop.IsCancellationRequested =>
             new(ExitCode.Interrupted, "interrupted", "stopped by a signal, check whether the command took effect"),
         InvalidDataException => ToolException.Corrupt($"{e.Message.TrimEnd('.')}, use another replica or another copy"),
-        UnsupportedFormatException => ToolException.Corrupt($"{e.Message.TrimEnd('.')}, use a newer version of this tool"),
+        UnsupportedFormatException => ToolException.Corrupt($"{e.Message.TrimEnd('.')}, use a newer version of the CLI"),
         IOException or UnauthorizedAccessException =>
             ToolException.FileFailed($"{e.Message.TrimEnd('.')}, check the path, its permissions and the free disk space"),
         _ => new(ExitCode.Internal, "internal", $"{e.GetType().Name}: {e.Message}, please report this error"),

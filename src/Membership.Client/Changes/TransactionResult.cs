@@ -33,7 +33,7 @@ public record TransactionResult(ImmutableArray<object> Steps)
     public override string ToString() => RecordContent<TransactionResult>.Print(this);
 
     private object AnswerOf(int step, int tag, string argument) =>
-        tag == Tag || tag == 0 || Tag == 0 ? Steps[step] : throw new ArgumentException("The stand-in belongs to another transaction.", argument);
+        tag == Tag || tag == 0 || Tag == 0 ? Steps[step] : throw new ArgumentException("The placeholder id belongs to another transaction.", argument);
 }
 
 /// <summary>The result that a transaction would have. Its ids are not reserved.</summary>

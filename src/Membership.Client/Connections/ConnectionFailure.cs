@@ -17,7 +17,7 @@ public enum ConnectionFault
     /// <summary>The host is unreachable, or the connection broke while it was being opened.</summary>
     Unreachable = 3,
 
-    /// <summary>The replica received the request but did not answer.</summary>
+    /// <summary>The replica received the request but did not respond.</summary>
     NoAnswer = 4,
 
     /// <summary>The client uses TLS, but the replica does not.</summary>
@@ -35,7 +35,7 @@ public enum ConnectionFault
     /// <summary>The replica's certificate is for a different name or address.</summary>
     CertificateForOtherName = 9,
 
-    /// <summary>The replica has no vote in its cluster yet, so it serves no requests. Its answer did not name another replica that serves requests.</summary>
+    /// <summary>The replica has no vote in its cluster yet, so it serves no requests. Its response did not name another replica that serves requests.</summary>
     NoVote = 10,
 }
 
@@ -57,7 +57,7 @@ public sealed record ConnectionFailure(ReplicaEndPoint Replica, ConnectionFault 
         ConnectionFault.Refused => $"nothing listens at {replica}",
         ConnectionFault.UnknownHost => $"the name {replica.Host} does not resolve",
         ConnectionFault.Timeout => $"connecting to {replica} timed out",
-        ConnectionFault.NoAnswer => $"{replica} did not answer",
+        ConnectionFault.NoAnswer => $"{replica} did not respond",
         ConnectionFault.NoTls => $"{replica} does not use TLS",
         ConnectionFault.NoVote => $"{replica} has no vote in its cluster",
         _ => $"{replica} cannot be reached",
@@ -67,7 +67,7 @@ public sealed record ConnectionFailure(ReplicaEndPoint Replica, ConnectionFault 
     {
         SocketError.ConnectionRefused => Of(replica, ConnectionFault.Refused),
         SocketError.HostNotFound or SocketError.NoData => Of(replica, ConnectionFault.UnknownHost),
-        SocketError.TryAgain => new(replica, ConnectionFault.UnknownHost, $"the name {replica.Host} does not resolve: no name server answers"),
+        SocketError.TryAgain => new(replica, ConnectionFault.UnknownHost, $"the name {replica.Host} does not resolve: no name server responds"),
         SocketError.TimedOut => Of(replica, ConnectionFault.Timeout),
         _ => new(replica, ConnectionFault.Unreachable, $"{replica} cannot be reached ({problem.Message})"),
     };

@@ -7,7 +7,7 @@ namespace Membership.Client;
 /// <summary>Signs the requests of an <see cref="HttpClient"/> with a node's key, as HTTP Message Signatures (RFC 9421) with a digest of the body.</summary>
 /// <remarks>
 /// A server accepts each signature once, so put a handler for retries outside of this one, and turn off the inner handler's <c>AllowAutoRedirect</c>. The
-/// body is buffered. The signature does not hide the request or protect the answer, so use TLS. Thread-safe.
+/// body is buffered. The signature does not hide the request or protect the response, so use TLS. Thread-safe.
 /// </remarks>
 public sealed class NodeSigningHandler : DelegatingHandler
 {
@@ -46,7 +46,7 @@ public sealed class NodeSigningHandler : DelegatingHandler
         return await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Refuses a synchronous request, which would otherwise leave without a signature.</summary>
+    /// <summary>Rejects a synchronous request, which would otherwise leave without a signature.</summary>
     /// <exception cref="NotSupportedException">Always.</exception>
     protected override HttpResponseMessage Send(HttpRequestMessage request, CancellationToken cancellationToken) =>
         throw new NotSupportedException($"{nameof(NodeSigningHandler)} signs only asynchronous requests. Call SendAsync.");

@@ -115,7 +115,7 @@ internal sealed partial class NetworkPlan
         plan.Removes(all => all.OfNetwork(held.Settings));
         foreach (var member in held.Members) plan.Note("loses access", member.Address.Node, AccessEffect.Loses);
         foreach (var member in held.Members.Select(HeldNetwork.Describe).Where(member => member.IsSuspended))
-            plan.Remark("is suspended, which ends with the network", member.Node);
+            plan.Remark("is suspended, and the suspension is deleted with the network", member.Node);
         plan.Add("name", (all, network) => all.DeleteNetwork(network));
         plan._members.Clear();
         return plan;

@@ -68,7 +68,7 @@ public sealed class Plan
     /// otherwise.
     /// </summary>
     /// <param name="progress">Receives the name of each finished network.</param>
-    /// <param name="cancel">Ends the work.</param>
+    /// <param name="cancel">Cancels the work.</param>
     /// <exception cref="MembershipRequestException">A request failed.</exception>
     /// <exception cref="PlanException">The registry rejected a step.</exception>
     public async Task ApplyInPartsAsync(Action<string>? progress = null, CancellationToken cancel = default)

@@ -6,7 +6,7 @@ namespace Membership.Client;
 /// <param name="Field">The name of the field on the wire, such as <c>max_members</c>.</param>
 public sealed record PlanPlace(string Network, NodeId? Member, string Field)
 {
-    /// <summary>Returns a text such as <c>tags of member 5 of network ops</c>.</summary>
+    /// <summary>Returns a string such as <c>tags of member 5 of network ops</c>.</summary>
     public override string ToString() => Member is { } node ? $"{Field} of member {node} of network {Network}" : $"{Field} of network {Network}";
 }
 
@@ -22,6 +22,6 @@ public sealed class PlanException : Exception
     /// <summary>The code of the rejection; <see cref="Code.InvalidArgument"/> for a contradiction.</summary>
     public Code Code { get; }
 
-    /// <summary>The fault, without its place.</summary>
+    /// <summary>The error, without its location.</summary>
     public string Problem { get; }
 }

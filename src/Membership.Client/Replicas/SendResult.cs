@@ -38,7 +38,7 @@ internal readonly record struct SendResult(object? Answer, ulong Revision, Rejec
     {
         var message = Message.Reading(success.Json);
         var (answer, age) = (command.ReceiveAnswer(message), new Fields<None>(message, default).Maybe(Field.AgeMs));
-        if (message.Fault is { } fault) throw new InvalidDataException($"The answer has no readable field {fault.Field}.");
+        if (message.Fault is { } fault) throw new InvalidDataException($"The response has no readable field {fault.Field}.");
         return new(answer, success.Revision, null) { Age = age is { } ms ? TimeSpan.FromMilliseconds(ms) : null };
     }
 

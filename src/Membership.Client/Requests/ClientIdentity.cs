@@ -12,7 +12,7 @@ public abstract class ClientIdentity
     {
     }
 
-    /// <summary>No credential, for queries that are open to everyone. Mutations are refused with <c>signature_required</c>.</summary>
+    /// <summary>No credential, for queries that are open to everyone. Mutations are rejected with <c>signature_required</c>.</summary>
     public static ClientIdentity Anonymous { get; } = new TokenIdentity(null, "anonymous");
 
     /// <summary>A registered node. It signs mutations and queries. Over TLS, it signs queries only until the connection remembers it.</summary>

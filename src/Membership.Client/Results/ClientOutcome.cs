@@ -18,11 +18,11 @@ public abstract class ClientOutcome<T>
     /// <summary>True when the request succeeded.</summary>
     public bool IsDone => Code == Membership.Code.Ok;
 
-    /// <summary>The revision of a successful mutation, or of the state that answered a query; otherwise 0.</summary>
+    /// <summary>The revision of a successful mutation, or of the state that served a query; otherwise 0.</summary>
     public ulong Revision => this is Done<T> done ? done.Revision : 0;
 
     /// <summary>
-    /// The age of the state from which a reader (a non-voting replica) answered a stale query. With an age of 2 s, the result contains every change that was
+    /// The age of the state from which a reader (a non-voting replica) served a stale query. With an age of 2 s, the result contains every change that was
     /// acknowledged more than 2 s ago. Null for all other outcomes.
     /// </summary>
     public TimeSpan? Age { get; internal init; }
@@ -63,7 +63,7 @@ public sealed class Done<T> : ClientOutcome<T>
     /// <summary>The result.</summary>
     public T Answer { get; }
 
-    /// <summary>The revision of the mutation, or of the state that answered the query.</summary>
+    /// <summary>The revision of the mutation, or of the state that served the query.</summary>
     public new ulong Revision { get; }
 
     /// <inheritdoc/>

@@ -10,7 +10,7 @@ namespace Membership.Client;
 public sealed class MembershipRequestException : Exception
 {
     internal MembershipRequestException(Rejection reason, RequestId? requestId)
-        : base($"The request ended with {reason.CodeName}{(reason.Details is { } details ? $": {details}" : "")}. {Remedies.For(reason)}")
+        : base($"The request failed with {reason.CodeName}{(reason.Details is { } details ? $": {details}" : "")}. {Remedies.For(reason)}")
     {
         Code = reason.Code;
         CodeName = reason.CodeName;

@@ -74,7 +74,7 @@ public static class PilotImportCodes
     /// <summary>The networks that a node lists differ from the networks that list the node as a member. The latter count.</summary>
     public const string MembershipDiffers = "membership_differs";
 
-    /// <summary>Tags of a member were repeated, invalid or too many, and were left out.</summary>
+    /// <summary>Tags of a member were duplicated, invalid or too many, and were left out.</summary>
     public const string TagsDropped = "tags_dropped";
 
     /// <summary>Roles or tags of nodes that are not members were left out.</summary>
@@ -86,7 +86,7 @@ public static class PilotImportCodes
     /// <summary>A pre-assigned owner became a pre-assigned admin.</summary>
     public const string PreAssignmentLowered = "preassignment_lowered";
 
-    /// <summary>Pre-assignments were repeated, invalid or without effect, and were left out.</summary>
+    /// <summary>Pre-assignments were duplicated, invalid or without effect, and were left out.</summary>
     public const string PreAssignmentDropped = "preassignment_dropped";
 
     /// <summary>Dates were missing, unreadable or in the future, and were replaced.</summary>

@@ -20,7 +20,7 @@ public enum PilotStateProblem
     /// <summary>The file is not valid JSON, or a field has the wrong type.</summary>
     Damaged,
 
-    /// <summary>The file is empty, or ends too early.</summary>
+    /// <summary>The file is empty, or truncated.</summary>
     Truncated,
 
     /// <summary>The file belongs to another program.</summary>
@@ -32,7 +32,7 @@ public enum PilotStateProblem
     /// <summary>The file was changed after the registry had written it. <see cref="PilotImportOptions.IgnoreChecksum"/> accepts such a file.</summary>
     ChecksumWrong,
 
-    /// <summary>The file exceeds a limit of the import or of the state machine.</summary>
+    /// <summary>The file exceeds an import or state machine limit.</summary>
     TooLarge,
 
     /// <summary>An entry of <see cref="PilotImportOptions.Owners"/> does not fit the file.</summary>

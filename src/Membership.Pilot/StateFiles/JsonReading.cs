@@ -28,7 +28,7 @@ internal static class JsonReading
     {
         JsonTokenType.String => json.GetString()!,
         JsonTokenType.Null => "",
-        _ => throw Unexpected(json, "a text"),
+        _ => throw Unexpected(json, "a string"),
     };
 
     public static bool ReadFlag(ref this Utf8JsonReader json) => json.TokenType switch

@@ -32,7 +32,7 @@ internal sealed class StateFileReader
         }
         catch (InvalidOperationException)
         {
-            throw new PilotStateException(PilotStateProblem.Damaged, "The file is damaged: a text has one half of a surrogate pair.");
+            throw new PilotStateException(PilotStateProblem.Damaged, "The file is damaged: a string contains an unpaired surrogate.");
         }
     }
 
@@ -219,7 +219,7 @@ internal sealed class StateFileReader
         {
             "trust_pairs" => ("trust pairs", false),
             "handshake_inbox" => ("nodes with open handshakes", false),
-            "handshake_responses" => ("nodes with answers to handshakes", false),
+            "handshake_responses" => ("nodes with handshake responses", false),
             "idp_config" => ("settings of the identity provider", true),
             "audit_export_config" => ("settings of the audit export", true),
             _ => ("", false),

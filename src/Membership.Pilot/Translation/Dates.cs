@@ -55,9 +55,9 @@ internal sealed class Dates
     {
         const string code = PilotImportCodes.DateReplaced;
         if (_nodes > 0)
-            notes.Add(code, $"The file has no valid date of registration for {NoteList.Count(_nodes, "node")}. The founding date replaces it.", _nodes);
+            notes.Add(code, $"The file has no valid date of registration for {NoteList.Count(_nodes, "node")}. The bootstrap date replaces it.", _nodes);
         if (_networks > 0)
-            notes.Add(code, $"The file has no valid date of creation for {NoteList.Count(_networks, "network")}. The founding date replaces it.", _networks);
+            notes.Add(code, $"The file has no valid date of creation for {NoteList.Count(_networks, "network")}. The bootstrap date replaces it.", _networks);
         if (_members > 0)
         {
             notes.Add(

@@ -62,7 +62,7 @@ internal sealed class InviteTranslation(StateFile file, NodeTranslation nodes, D
         if (state.TryGetMember(network, new(invite.Target), out _)) return "the node is a member";
         if (!state.TryGetMember(network, new(invite.Inviter), out var inviter) || inviter.Role == Role.Member)
             return "its sender is neither the owner nor an admin of the network";
-        if (!_invited.Add((invite.Target, invite.Network))) return "it is repeated";
+        if (!_invited.Add((invite.Target, invite.Network))) return "it is a duplicate";
         ref var received = ref CollectionsMarshal.GetValueRefOrAddDefault(_received, invite.Target, out _);
         ref var sent = ref CollectionsMarshal.GetValueRefOrAddDefault(_sent, invite.Inviter, out _);
         if (received >= limits.InboxMax || sent >= limits.InvitesByInviterMax) return "the node or its sender has too many invites";

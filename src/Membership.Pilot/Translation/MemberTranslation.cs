@@ -116,7 +116,7 @@ internal sealed class MemberTranslation(StateFile file, NodeTranslation nodes, D
                 PilotImportCodes.TagsDropped,
                 new(stored.Id),
                 new(node),
-                $"Tags of node {node} in network {stored.Id} are repeated, invalid or more than {limits.TagsMax}. The others stay.",
+                $"Tags of node {node} in network {stored.Id} are duplicated, invalid or more than {limits.TagsMax}. The others stay.",
                 given.Count - tags.Length);
         }
 

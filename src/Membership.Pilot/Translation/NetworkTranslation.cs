@@ -142,7 +142,7 @@ internal sealed class NetworkTranslation
         if (ports.Length < stored.AllowedPorts.Count)
         {
             AddPolicyNote(
-                stored, $"list of {stored.AllowedPorts.Count} ports is too long, or has repeated or invalid ports. "
+                stored, $"list of {stored.AllowedPorts.Count} ports is too long, or has duplicate or invalid ports. "
                 + (ports.IsEmpty ? "It has no valid port, so all ports are allowed" : $"The first {ports.Length} valid ports stay"));
         }
 

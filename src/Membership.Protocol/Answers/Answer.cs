@@ -7,7 +7,7 @@ using Membership.Protocol.Requests;
 
 namespace Membership.Protocol.Answers;
 
-/// <summary>An answer as a client reads it: a success with its fields, or an error with its code.</summary>
+/// <summary>A response as a client reads it: a success with its fields, or an error with its code.</summary>
 /// <remarks>Immutable and thread-safe. The object holds a copy of the received bytes.</remarks>
 public sealed class Answer
 {
@@ -31,7 +31,7 @@ public sealed class Answer
     /// <summary>The name of the command with <c>_ok</c>, or <c>error</c>.</summary>
     public string Type { get; }
 
-    /// <summary>True when the answer is an error. Only errors have the field <c>error</c>.</summary>
+    /// <summary>True when the response is an error. Only errors have the field <c>error</c>.</summary>
     public bool IsError => Json[AnswerNames.Error].Token != JsonTokenType.None;
 
     /// <summary>
@@ -55,7 +55,7 @@ public sealed class Answer
     /// <summary>The call number of the request; null when the request had no call number, or when the replica does not support call numbers.</summary>
     public ulong? Call => Number(FieldNames.Call);
 
-    /// <summary>The id with which the client can repeat the request, for an error with the code <see cref="Membership.Code.OutcomeUnknown"/>.</summary>
+    /// <summary>The id with which the client can retry the request, for an error with the code <see cref="Membership.Code.OutcomeUnknown"/>.</summary>
     public RequestId? RequestId =>
         Membership.RequestId.TryParse(Text(FieldNames.RequestId), out var id) ? id : null;
 
@@ -73,10 +73,10 @@ public sealed class Answer
     /// <summary>The revision of the state, for a success; 0 for an error.</summary>
     public ulong Revision => Number(AnswerNames.Revision) ?? 0;
 
-    /// <summary>Reads an answer.</summary>
+    /// <summary>Reads a response.</summary>
     /// <param name="json">The content of a frame.</param>
-    /// <param name="answer">The answer.</param>
-    /// <returns>False when the bytes are not a JSON object with a text <c>type</c>. Close the connection then.</returns>
+    /// <param name="answer">The response.</param>
+    /// <returns>False when the bytes are not a JSON object with a string <c>type</c>. Close the connection then.</returns>
     public static bool TryParse(ReadOnlyMemory<byte> json, [NotNullWhen(true)] out Answer? answer)
     {
         answer = null;
@@ -85,16 +85,16 @@ public sealed class Answer
         return true;
     }
 
-    /// <summary>Returns the value of a text field; null when the answer has no text field with this name.</summary>
+    /// <summary>Returns the value of a string field; null when the response has no string field with this name.</summary>
     public string? Text(string name) => Find(name) is { Token: JsonTokenType.String } value ? value.ToText() : null;
 
-    /// <summary>Returns the value of a number field; null when the answer has no number field with this name.</summary>
+    /// <summary>Returns the value of a number field; null when the response has no number field with this name.</summary>
     public ulong? Number(string name) => Find(name).TryGetNumber(ulong.MaxValue, out var number) ? number : null;
 
-    /// <summary>Returns true when the answer has a field of this name and its value is true.</summary>
+    /// <summary>Returns true when the response has a field of this name and its value is true.</summary>
     public bool Flag(string name) => Find(name).Token == JsonTokenType.True;
 
-    /// <summary>Returns the type of the answer. For an error, the code follows.</summary>
+    /// <summary>Returns the type of the response. For an error, the code follows.</summary>
     public override string ToString() => IsError ? string.Create(CultureInfo.InvariantCulture, $"{Type} {CodeName}") : Type;
 
     private JsonValue Find(string name) => Json[name ?? throw new ArgumentNullException(nameof(name))];

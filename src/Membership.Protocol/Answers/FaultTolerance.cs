@@ -2,7 +2,7 @@ namespace Membership.Protocol.Answers;
 
 /// <summary>The number of further failures that a cluster survives.</summary>
 /// <param name="Voters">The number of voters in the cluster's configuration. A majority of them must work.</param>
-/// <param name="HealthyVoters">The number of voters that answer, have their vote and report no problem.</param>
+/// <param name="HealthyVoters">The number of voters that respond, have their vote and report no problem.</param>
 public sealed record FaultTolerance(int Voters, int HealthyVoters)
 {
     /// <summary>The number of healthy voters that can fail while the cluster still serves. It is also 0 when no majority is healthy.</summary>

@@ -3,7 +3,7 @@ using Membership.State;
 
 namespace Membership.Protocol.Answers;
 
-/// <summary>The warnings about the replicated state, for the health checks of a replica and of the tool. Each method returns null when all is well.</summary>
+/// <summary>Warnings about the replicated state, for the replica's and the CLI's health checks. Each method returns null when healthy.</summary>
 public static class StateWarnings
 {
     private const int NearlyFullPercent = 80;
@@ -40,7 +40,7 @@ public static class StateWarnings
     /// <summary>Warns when four fifths of a shared room of the state are in use.</summary>
     internal static string? OfRoom(RoomUse room) => room.Percent < NearlyFullPercent
         ? null
-        : string.Create(CultureInfo.InvariantCulture, $"The room '{room.Name}' is {room.Percent} % full: {RemedyFor(room.Name)}.");
+        : string.Create(CultureInfo.InvariantCulture, $"The shared quota '{room.Name}' is {room.Percent} % full: {RemedyFor(room.Name)}.");
 
     /// <summary>Warns when clients use four fifths of a replica's connections or streams.</summary>
     internal static string? OfConnections(int percent) => percent < NearlyFullPercent
@@ -50,7 +50,7 @@ public static class StateWarnings
     /// <summary>Returns the remedy for a full state. A voter that reports no limit counts as limiting, because the limit rises only when all answer.</summary>
     internal static string OfLimit(long bytesMax, IReadOnlyList<VoterLimit> voters)
     {
-        var limiting = voters.Where(voter => !(voter.BytesMax > bytesMax)).Select(voter => voter.IsSilent ? $"{voter.Id} (no answer)" : voter.Id).ToList();
+        var limiting = voters.Where(voter => !(voter.BytesMax > bytesMax)).Select(voter => voter.IsSilent ? $"{voter.Id} (no response)" : voter.Id).ToList();
         return string.Create(CultureInfo.InvariantCulture, $"delete records, or raise the limit of {bytesMax >> 20} MiB ")
             + $"by StateBytesMax (--state-bytes) of {NameVoters(limiting)}, by default a fifth of the heap";
     }
@@ -66,8 +66,8 @@ public static class StateWarnings
     private static string RemedyFor(string room) => room switch
     {
         RoomUse.OfCallers or RoomUse.OfAdmins or RoomUse.OfNewNodes =>
-            "send fewer changes in a minute, or raise StateBytesMax (--state-bytes) of every voter, by default a fifth of the heap",
-        RoomUse.OfSessions => "let each client send many changes, and send fewer changes with an idempotency key",
+            "send fewer writes per minute, or raise StateBytesMax (--state-bytes) of every voter, by default a fifth of the heap",
+        RoomUse.OfSessions => "reuse each client for many writes, and send fewer writes with an idempotency key",
         _ => "remove unused ones",
     };
 

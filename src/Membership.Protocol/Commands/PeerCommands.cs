@@ -95,7 +95,7 @@ internal static class PeerCommands
     {
         var texts = f.Take(PairTexts, FieldTypes.TextsOf);
         if (texts.Length <= PeerRules.PairsMax && Events.PeerRulesChanged.ReadRules(texts) is { } rules) return rules;
-        f.Message.Refuse(new FieldProblem(Field.Pairs.Name, "must be at most 256 texts such as laptop:server"));
+        f.Message.Refuse(new FieldProblem(Field.Pairs.Name, "must be at most 256 strings such as laptop:server"));
         return PeerRules.Nobody;
     }
 

@@ -94,7 +94,7 @@ internal sealed class Question<TIn, T, TFound, TOut>(
 
     public override void WriteAnswer(AnswerWriter writer, Request request, Viewer viewer)
     {
-        if (find is null) throw new InvalidOperationException($"The state alone does not answer {Name}.");
+        if (find is null) throw new InvalidOperationException($"The state alone cannot serve {Name}.");
         var found = find((T)request.Command, new(viewer, writer.Issuer));
         if (found.Error is { } error) writer.WriteError(error);
         else Write(writer, request, viewer.Revision, found, request.Command.Network);

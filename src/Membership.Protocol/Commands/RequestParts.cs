@@ -54,7 +54,7 @@ internal static class RequestParts
         var expiry = f.Of(get);
         var (span, date) = (expiry.Maybe(Field.ExpiresInS, e => e.IsDate ? null : e.Seconds), expiry.Maybe(ExpiryDate, e => e.IsDate ? e.Seconds : null));
         if (span is null ? date is null && isRequired : date is not null)
-            f.Message.Refuse(new FieldProblem(Field.ExpiresInS.Name, "or expires_at sets the end: send one of them, and 0 for no end"));
+            f.Message.Refuse(new FieldProblem(Field.ExpiresInS.Name, "or expires_at sets the expiry: send one of them, and 0 for no expiry"));
         return new(span ?? date ?? 0, isDate: date is not null);
     }
 

@@ -46,8 +46,8 @@ internal sealed class StepLinks(IReadOnlyList<TransactionStep> earlier, int ownT
     {
         if (isValid) return true;
         var problem = message.Links is null
-            ? "must be an id: a stand-in for a new node or network works only in later steps of its own transaction, and not in conditions"
-            : "must be an id, or name an earlier step that creates one, such as {\"step\":0}. A stand-in works only in its own transaction";
+            ? "must be an id: a placeholder id for a new node or network works only in later steps of its own transaction, and not in conditions"
+            : "must be an id, or name an earlier step that creates one, such as {\"step\":0}. A placeholder id works only in its own transaction";
         message.Refuse(new FieldProblem(name, problem));
         return false;
     }

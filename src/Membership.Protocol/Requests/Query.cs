@@ -43,7 +43,7 @@ public abstract record Query : Command
         (_consistency, _namesConsistency, _maxLagMs, _minRevision, _atRevision) = (consistency ?? default, consistency is not null, maxLagMs, minRevision, atRevision);
 }
 
-/// <summary>The required freshness of the answer to a query.</summary>
+/// <summary>The required freshness of the response to a query.</summary>
 public enum Consistency
 {
     /// <summary>The state contains every change that any replica acknowledged before the query.</summary>
@@ -52,6 +52,6 @@ public enum Consistency
     /// <summary>The leader's state, without a confirmation by the other replicas.</summary>
     Leader = 1,
 
-    /// <summary>The state of the replica that answers.</summary>
+    /// <summary>The state of the replica that serves the query.</summary>
     Stale = 2,
 }

@@ -41,7 +41,7 @@ public sealed class NodeKey : IDisposable
     /// <exception cref="ObjectDisposedException">The key was disposed.</exception>
     public byte[] Sign(ReadOnlySpan<byte> data) => SignatureAlgorithm.Ed25519.Sign(_key, data);
 
-    /// <summary>Signs the UTF-8 bytes of a text, such as a text from <see cref="SignedText"/>. Returns the signature in standard base64.</summary>
+    /// <summary>Signs the UTF-8 bytes of a string, such as a string from <see cref="SignedText"/>. Returns the signature in standard base64.</summary>
     /// <exception cref="ObjectDisposedException">The key was disposed.</exception>
     public string SignText(string text) => Convert.ToBase64String(Sign(System.Text.Encoding.UTF8.GetBytes(text)));
 

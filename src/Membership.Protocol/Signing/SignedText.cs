@@ -5,7 +5,7 @@ using NSec.Cryptography;
 
 namespace Membership.Protocol.Signing;
 
-/// <summary>The texts that nodes sign without an envelope, and the check of such signatures.</summary>
+/// <summary>The strings that nodes sign without an envelope, and the check of such signatures.</summary>
 /// <remarks>Source: <c>rotate_node_key</c>, reference/credentials.md (legacy signatures) and reference/pilot.md (stock clients). Thread-safe.</remarks>
 public static class SignedText
 {

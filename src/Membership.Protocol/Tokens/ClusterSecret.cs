@@ -121,7 +121,7 @@ public sealed class ClusterSecret : IDisposable
     public TokenProof MakeProof(string token, VersionedVerifier present) => new(present.Version, MacFor(present.Verifier, token));
 
     /// <summary>
-    /// Returns a hash that identifies the content of a request. The hash is the same on every replica. It does not change when the client repeats the request
+    /// Returns a hash that identifies the content of a request. The hash is the same on every replica. It does not change when the client retries the request
     /// with a different admin token.
     /// </summary>
     public Fingerprint FingerprintOf(RequestContent content)
@@ -254,7 +254,7 @@ public sealed class ClusterSecret : IDisposable
     }
 }
 
-/// <summary>Finds tokens that an attacker could guess by sending requests. A replica checks about a hundred guesses a second from one address.</summary>
+/// <summary>Finds tokens that an attacker could guess by sending requests. A replica checks about a hundred guesses per second from one address.</summary>
 public static class TokenStrength
 {
     // At a hundred guesses a second, guessing a random token of 37 bits takes twenty years. Eight random lower-case letters have 37 bits, and twelve random

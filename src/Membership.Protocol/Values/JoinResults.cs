@@ -5,7 +5,7 @@ namespace Membership.Client;
 /// <summary>The properties of a new join key. The defaults make a key without an expiry that admits any number of nodes.</summary>
 public sealed record NewJoinKey
 {
-    /// <summary>A text for people: up to 256 UTF-8 bytes without control characters.</summary>
+    /// <summary>A human-readable string: up to 256 UTF-8 bytes without control characters.</summary>
     public string? Label { get; init; }
 
     /// <summary>The expiry of the key: a <see cref="TimeSpan"/> or a <see cref="DateTimeOffset"/> within the next ten years.</summary>
@@ -33,11 +33,11 @@ public sealed record NewJoinKey
 /// <param name="Network">The network.</param>
 /// <param name="KeyId">The id, by which the key is listed and revoked.</param>
 /// <param name="Key">The text that a node needs to join.
-/// It is empty in a dry run, and when a node repeats the request with a replaced key or an old signature.</param>
+/// It is empty in a dry run, and when a node retries the request with a replaced key or an old signature.</param>
 public sealed record CreatedJoinKey(NetworkId Network, uint KeyId, string Key)
 {
     /// <summary>
-    /// The expiry of the key, to the second; null for none. For an expiry that was given as a duration, it is also null in a dry run, and in a repetition after
+    /// The expiry of the key, to the second; null for none. For an expiry that was given as a duration, it is also null in a dry run, and in a retry after
     /// the key was removed. Replicas before version 0.5.0 do not report it.
     /// </summary>
     public DateTimeOffset? ExpiresAt { get; init; }
@@ -54,7 +54,7 @@ public sealed record CreatedJoinKey(NetworkId Network, uint KeyId, string Key)
     /// <summary>The TTL of the lease that each enrolled node gets; null for permanent nodes.</summary>
     public TimeSpan? NodeLifetime { get; init; }
 
-    /// <summary>Returns a text without the secret.</summary>
+    /// <summary>Returns a string without the secret.</summary>
     public override string ToString() => $"key {KeyId} of network {Network}";
 }
 
@@ -88,12 +88,12 @@ public sealed record JoinKeyInfo(
     public override string ToString() => RecordContent<JoinKeyInfo>.Print(this);
 }
 
-/// <summary>A key pair that was removed from a network. The join keys that have admitted it refuse it.</summary>
+/// <summary>A key pair that was removed from a network. The join keys that have admitted it reject it.</summary>
 /// <param name="PublicKey">The public key of the pair.</param>
 /// <param name="Node">The node that had the pair; null when a record from before state version 12 does not show it.</param>
 /// <param name="Cause">The reason.</param>
 /// <param name="RemovedAt">The cluster time of the departure, to the second; null for a record from before state version 12.</param>
-/// <param name="KeyIds">The live join keys that refuse the pair, now or from <see cref="RefusedFrom"/> on.</param>
+/// <param name="KeyIds">The live join keys that reject the pair, now or from <see cref="RefusedFrom"/> on.</param>
 public sealed record RemovalInfo(PublicKey PublicKey, NodeId? Node, RemovalCause Cause, DateTimeOffset? RemovedAt, ImmutableArray<uint> KeyIds)
 {
     /// <summary>The expiry that the machine had, to the second, if it has not passed; otherwise null. A machine that returns earlier keeps this date.</summary>

@@ -8,10 +8,10 @@ namespace Membership.Client;
 /// <param name="Address">The node's address in the network.</param>
 /// <param name="Role">The node's role in the network.</param>
 /// <param name="Rules">
-/// The network's rules; null for an unmanaged network. Also null in the answer to a repeated request, if the node has left the network since then.
+/// The network's rules; null for an unmanaged network. Also null in the response to a retried request, if the node has left the network since then.
 /// </param>
 /// <param name="ExprPolicy">
-/// The network's expression policy as JSON; null for none. Also null in the answer to a repeated request, if the node has left the network since then.
+/// The network's expression policy as JSON; null for none. Also null in the response to a retried request, if the node has left the network since then.
 /// </param>
 public sealed record Admission(NetworkId Network, NodeAddress Address, Role Role, RuleSet? Rules, string? ExprPolicy)
 {

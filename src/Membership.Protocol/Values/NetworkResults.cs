@@ -33,7 +33,7 @@ public sealed record NetworkPeerRules(NetworkId Network, PeerRules Rules);
 
 /// <summary>The policy of a network.</summary>
 /// <param name="Network">The network.</param>
-/// <param name="Policy">The policy. Null in the answer to a repeated change, if the network was deleted or the caller's node has left it since then.</param>
+/// <param name="Policy">The policy. Null in the response to a retried change, if the network was deleted or the caller's node has left it since then.</param>
 public sealed record PolicyOfNetwork(NetworkId Network, NetworkPolicy? Policy);
 
 /// <summary>The expression policy of a network.</summary>

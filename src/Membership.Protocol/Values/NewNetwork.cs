@@ -12,7 +12,9 @@ public sealed record NewNetwork
     /// <summary>The join rule. With the default, <see cref="JoinRule.Open"/>, every registered node can see and join the network.</summary>
     public JoinRule JoinRule { get; init; } = JoinRule.Open;
 
-    /// <summary>The join token for <see cref="JoinRule.Token"/>, 1 to 256 UTF-8 bytes. With an open network, it is refused as <c>invalid_argument</c>.</summary>
+    /// <summary>
+    /// The join token for <see cref="JoinRule.Token"/>, 1 to 256 UTF-8 bytes. With an open network, it is rejected as <c>invalid_argument</c>.
+    /// </summary>
     public string? JoinToken { get; init; }
 
     /// <summary>The network's admin token, 1 to 256 UTF-8 bytes; null for none.</summary>

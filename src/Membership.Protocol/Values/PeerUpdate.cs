@@ -3,7 +3,7 @@ using Membership.Queries;
 
 namespace Membership.Client;
 
-/// <summary>An item of a stream of peers. After it, the consumer's list is that of a query at <paramref name="Revision"/>.</summary>
+/// <summary>An item of a peer stream. After it, the consumer's list is that of a query at <paramref name="Revision"/>.</summary>
 /// <param name="Revision">The revision of the list. An expiry can change the list without a new revision.</param>
 /// <param name="IsReset">True when <paramref name="Peers"/> is the whole list, and replaces the former one.</param>
 /// <param name="Peers">The peers to add or to replace, ordered by id. A peer may be unchanged.</param>

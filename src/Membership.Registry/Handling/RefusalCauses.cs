@@ -27,7 +27,7 @@ internal static class RefusalCauses
         var holders = reports.Where(report => report.IsVoter && report.HeldStateVersion < needed).Select(report => report.Address.Id).ToList();
         if (holders is [] && own.HeldStateVersion < needed && own.Role != ReplicaRole.Reader) holders.Add(own.ReplicaId);
         return $"the change needs state version {needed}, but " + (holders is []
-            ? $"the cluster stays at {own.StateVersion} until every voter answers, runs a release with that version, and has no hold"
+            ? $"the cluster stays at {own.StateVersion} until every voter responds, runs a release with that version, and has no hold"
             : $"HoldStateVersion (--hold-state-version) of {StateWarnings.NameVoters(holders)} holds the cluster at {own.StateVersion}");
     }
 }

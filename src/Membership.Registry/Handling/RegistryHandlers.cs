@@ -17,10 +17,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Membership.Registry;
 
-/// <summary>Answers requests: parses a request, authenticates the caller, proposes a mutation or reads the state, and writes the answer.</summary>
+/// <summary>Handles requests: parses a request, authenticates the caller, proposes a mutation or reads the state, and writes the response.</summary>
 /// <remarks>
-/// Thread-safe. Concurrent mutations are proposed in any order. A caller that needs an order must wait for each answer. An invalid request never causes an
-/// exception. Its answer is an error. <see cref="HandleAsync(ReadOnlyMemory{byte}, RequestSource, CancellationToken)"/> serves every command. The methods for
+/// Thread-safe. Concurrent mutations are proposed in any order. A caller that needs an order must wait for each response. An invalid request never causes an
+/// exception. Its response is an error. <see cref="HandleAsync(ReadOnlyMemory{byte}, RequestSource, CancellationToken)"/> serves every command. The methods for
 /// single commands exist for callers that know the names of these methods from the Go package of the Pilot registry. A new command needs no such method.
 /// </remarks>
 public sealed partial class RegistryHandlers
@@ -45,12 +45,12 @@ public sealed partial class RegistryHandlers
 
     /// <summary>Creates the handlers of a replica.</summary>
     /// <param name="replica">
-    /// The replica. The caller disposes it. Until the replica is started, the answer to each valid request is <see cref="Code.Unavailable"/>.
+    /// The replica. The caller disposes it. Until the replica is started, the response to each valid request is <see cref="Code.Unavailable"/>.
     /// </param>
     /// <param name="options">The options. They must not change afterwards.</param>
     /// <param name="secret">The cluster's secret, which the caller disposes.</param>
     /// <param name="time">The clock of the replica; null for the system clock.</param>
-    /// <param name="logger">Logs refused credentials without their values; null for no log.</param>
+    /// <param name="logger">Logs rejected credentials without their values; null for no log.</param>
     public RegistryHandlers(
         MembershipReplica replica,
         RegistryOptions options,
@@ -117,7 +117,7 @@ public sealed partial class RegistryHandlers
     /// <summary>Returns the number of successful requests that named a network at this replica since its start. Other replicas have their own counts.</summary>
     public long CountRequests(NetworkId network) => _instruments.CountOf(network);
 
-    /// <summary>Answers the content of one frame.</summary>
+    /// <summary>Handles the content of one frame.</summary>
     /// <param name="content">The content. It must not change until the method returns.</param>
     /// <param name="source">The origin of the request. With an address, the request has the rate limits of the registry's port.</param>
     /// <param name="token">Cancels the wait. A proposed mutation may still be applied.</param>

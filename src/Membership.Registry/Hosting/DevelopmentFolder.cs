@@ -29,7 +29,7 @@ internal sealed class DevelopmentFolder : IDisposable
 
         // The folder is often in a repository, which must not receive the secret.
         PrivateFiles.CreateIfMissing(Path.Combine(_path, ".gitignore"), "/.gitignore\n/data/\n/secret\n"u8);
-        logger.RunsForDevelopment(kept is null ? "its state is deleted when the host ends" : $"keeps its state and its secret in {_path}");
+        logger.RunsForDevelopment(kept is null ? "its state is deleted when the host exits" : $"keeps its state and its secret in {_path}");
     }
 
     public string Data => Path.Combine(_path, DataName);

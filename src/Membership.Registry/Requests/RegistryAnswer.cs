@@ -3,9 +3,9 @@ using Membership.Protocol.Requests;
 
 namespace Membership.Registry;
 
-/// <summary>The answer to one request, and its effects on the connection.</summary>
-/// <param name="Content">The content of the answer's frame: one JSON object, at most 4 MiB.</param>
-/// <param name="CloseAfter">True when the connection must be closed after the answer is sent.</param>
+/// <summary>The response to one request, and its effects on the connection.</summary>
+/// <param name="Content">The content of the response's frame: one JSON object, at most 4 MiB.</param>
+/// <param name="CloseAfter">True when the connection must be closed after the response is sent.</param>
 /// <param name="HasShownCredential">True when the request had a valid credential.</param>
 public readonly record struct RegistryAnswer(ReadOnlyMemory<byte> Content, bool CloseAfter, bool HasShownCredential)
 {

@@ -66,7 +66,7 @@ internal sealed class RefusedKeyLog(MembershipReplica replica, ClusterSecret sec
         : isMember ? "the member has used the key before, or keeps tags, an expiry or a lifetime that a key must not replace"
         : FindRemoval(state, shown, mutation) is { } removal
             ? $"the machine has a removal with the cause {removal.Cause.ToText()}. An admin can lift it with 'membership removal lift'"
-        : "the key has admitted this machine before, and its membership has ended. The machine needs a new key";
+        : "the key has admitted this machine before, and it is no longer a member. The machine needs a new key";
 
     private static bool IsOfSuspendedMember(MembershipState state, JoinKeyText shown, Mutation mutation) =>
         mutation.RegisteredKey is { } pair && new CredentialRecords(state).FindNode(pair) is { } node && state.Tables.IsSuspended(shown.Network, node);

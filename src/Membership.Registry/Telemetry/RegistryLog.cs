@@ -13,7 +13,7 @@ internal static partial class RegistryLog
 {
     /// <summary>A credential was refused.</summary>
     [OperatorAction("Nothing, if the client is not configured yet. Duplicates are logged once a minute, but `membership.credentials.refused` counts all.")]
-    [LoggerMessage(300, LogLevel.Information, "Refused the credential of {Command} from {Address}: {Code}.")]
+    [LoggerMessage(300, LogLevel.Information, "Rejected the credential of {Command} from {Address}: {Code}.")]
     public static partial void CredentialRefused(this ILogger logger, string command, object address, string code);
 
     /// <summary>A snapshot file could not be read for a client.</summary>
@@ -23,12 +23,12 @@ internal static partial class RegistryLog
 
     /// <summary>A handler threw an exception.</summary>
     [OperatorAction("Report this bug with the exception. The client retries the request.")]
-    [LoggerMessage(302, LogLevel.Error, "A request ended without an answer; its connection is closed.")]
+    [LoggerMessage(302, LogLevel.Error, "A request failed without a response; its connection is closed.")]
     public static partial void RequestUnanswered(this ILogger logger, Exception problem);
 
     /// <summary>An answer was not sent because of an unexpected exception.</summary>
     [OperatorAction("Report it with the exception. The client retries the request.")]
-    [LoggerMessage(303, LogLevel.Error, "An answer could not be sent; its connection is closed.")]
+    [LoggerMessage(303, LogLevel.Error, "A response could not be sent; its connection is closed.")]
     public static partial void AnswerUnsent(this ILogger logger, Exception problem);
 
     /// <summary>The endpoint has started to listen.</summary>
@@ -42,17 +42,17 @@ internal static partial class RegistryLog
 
     /// <summary>The file of admin tokens is unreadable.</summary>
     [OperatorAction("Fix the file. The previously loaded tokens stay valid in the meantime.")]
-    [LoggerMessage(306, LogLevel.Error, "The file of admin tokens, {File}, cannot be read: {Problem}")]
+    [LoggerMessage(306, LogLevel.Error, "The admin token file {File} cannot be read: {Problem}")]
     public static partial void AdminTokensUnreadable(this ILogger logger, string file, string problem);
 
     /// <summary>A TLS handshake failed.</summary>
     [OperatorAction("If the client is yours, fix the problem in the message. Logged once a minute per address and reason.")]
-    [LoggerMessage(307, LogLevel.Information, "No TLS with the client at {Address}: {Reason}.")]
+    [LoggerMessage(307, LogLevel.Information, "TLS failed for the client at {Address}: {Reason}.")]
     public static partial void TlsFailed(this ILogger logger, IPAddress? address, string reason);
 
     /// <summary>A join key was refused, or has not taken effect for a member.</summary>
     [OperatorAction("If the machine is yours, lift its removal or give it another key. Logged once a minute per key and reason.")]
-    [LoggerMessage(308, LogLevel.Information, "Refused the join key {KeyId} of network {Network} for {Machine}: {Reason}.")]
+    [LoggerMessage(308, LogLevel.Information, "Rejected the join key {KeyId} of network {Network} for {Machine}: {Reason}.")]
     public static partial void JoinKeyRefused(this ILogger logger, uint keyId, NetworkId network, string machine, string reason);
 
     /// <summary>The function of <c>MapMembershipPeers</c> has thrown an exception.</summary>

@@ -16,7 +16,7 @@ namespace Membership.Registry.Wire;
 internal sealed class AnswerSender(PipeWriter output, ClientLimits limits, Action abort)
 {
     /// <summary>The reason for aborting a connection whose client does not read.</summary>
-    public const string Stalled = "The client takes no answers.";
+    public const string Stalled = "The client is not reading responses.";
 
     // A large answer is sent in pieces. Each piece that the transport accepts shows that the client reads.
     private const int PieceBytes = 64 * 1024;

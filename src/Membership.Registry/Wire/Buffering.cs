@@ -51,7 +51,7 @@ internal static class Buffering
         else if (!account.TryAddAnswer(page.Length, caller))
         {
             account.ReportRefusal();
-            throw new ReplicaUnavailableException("The memory for answers is used up.");
+            throw new ReplicaUnavailableException("The memory budget for responses is exhausted.");
         }
 
         return new(account, page.Length);

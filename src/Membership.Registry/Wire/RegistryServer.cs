@@ -23,7 +23,7 @@ namespace Membership.Registry;
 /// <summary>The endpoint at which a replica serves clients.</summary>
 /// <remarks>
 /// Source: reference/protocol.md. Thread-safe. The endpoint can start only once. The endpoint keeps no state. When a stop
-/// interrupts a request, the client repeats the request with the same request id.
+/// interrupts a request, the client retries the request with the same request id.
 /// </remarks>
 public sealed class RegistryServer : IAsyncDisposable
 {
@@ -41,7 +41,7 @@ public sealed class RegistryServer : IAsyncDisposable
     private WebApplication? _host;
 
     /// <summary>Creates an endpoint. It does not listen yet.</summary>
-    /// <param name="handlers">The handlers that answer requests.</param>
+    /// <param name="handlers">The handlers that serve requests.</param>
     /// <param name="options">The address and the limits. Handlers without limits of their own take their rate limits from the first endpoint.</param>
     /// <param name="loggers">The loggers; null for none.</param>
     /// <param name="time">The clock; null for the system clock.</param>
@@ -100,7 +100,7 @@ public sealed class RegistryServer : IAsyncDisposable
     /// <exception cref="InvalidOperationException">The endpoint was started before.</exception>
     public Task StartAsync(CancellationToken token = default) => _lifecycle.StartAsync(ListenAsync, token);
 
-    /// <summary>Stops listening, waits up to 5 seconds for the answers to started requests, and closes all connections. A second call does nothing.</summary>
+    /// <summary>Stops listening, waits up to 5 seconds for the responses to started requests, and closes all connections. A second call does nothing.</summary>
     /// <param name="token">Cancels the wait, and closes the connections at once.</param>
     public Task StopAsync(CancellationToken token = default) => _lifecycle.StopAsync(() => CloseAsync(token), disposes: false);
 

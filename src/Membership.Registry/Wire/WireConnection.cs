@@ -255,7 +255,7 @@ internal sealed class WireConnection : IDisposable
             Break();
             if (e is OperationCanceledException) throw;
             _services.Logger.RequestUnanswered(e);
-            throw new ConnectionAbortedException("A request ended without an answer.", e);
+            throw new ConnectionAbortedException("A request failed without a response.", e);
         }
         finally
         {

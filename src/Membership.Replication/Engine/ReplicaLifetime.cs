@@ -76,7 +76,7 @@ internal sealed class ReplicaLifetime : IAsyncDisposable
             {
                 var write = _writeInProgress();
                 await ((Task)closing).WaitAsync(ClosingMax, _time.Running()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                if (!closing.IsCompleted && write is not null && write == _writeInProgress()) throw new TimeoutException("The disk does not answer.");
+                if (!closing.IsCompleted && write is not null && write == _writeInProgress()) throw new TimeoutException("The disk does not respond.");
             }
 
             await closing.ConfigureAwait(false);

@@ -9,7 +9,7 @@ namespace Membership.Replication;
 
 /// <summary>
 /// The status of a replica, as another replica received it. The reported replica provides the figures itself, and they can be up to a second old. When that
-/// replica does not answer, the report contains only its address, its role and its problems, and the figures are 0.
+/// replica does not respond, the report contains only its address, its role and its problems, and the figures are 0.
 /// </summary>
 public sealed record ReplicaReport
 {
@@ -49,7 +49,7 @@ public sealed record ReplicaReport
     /// <summary>The last revision that the replica has applied.</summary>
     public ulong Revision { get; init; }
 
-    /// <summary>The digest of the state at <see cref="Revision"/>; null when the replica does not answer.</summary>
+    /// <summary>The digest of the state at <see cref="Revision"/>; null when the replica does not respond.</summary>
     public StateDigest? Digest { get; init; }
 
     /// <summary>The log index of the replica's newest snapshot; 0 when there is no snapshot.</summary>
@@ -70,7 +70,7 @@ public sealed record ReplicaReport
     /// <summary>The id of the second secret, which the replica accepts while the secret is replaced; null when there is none.</summary>
     public string? OtherSecretId { get; init; }
 
-    /// <summary>A text that is equal for replicas with the same admin tokens. Null when the replica does not report it.</summary>
+    /// <summary>A string that is equal for replicas with the same admin tokens. Null when the replica does not report it.</summary>
     public string? AdminTokens { get; init; }
 
     /// <summary>
@@ -93,7 +93,7 @@ public sealed record ReplicaReport
     /// <summary>The limit that this replica asks for. <see cref="StateBytesMax"/> is the lowest one of the voters.</summary>
     public long? OwnStateBytesMax { get; init; }
 
-    /// <summary>The fullest shared room of the replica's state; null when the replica does not report it.</summary>
+    /// <summary>The fullest shared quota of the replica's state; null when the replica does not report it.</summary>
     public RoomUse? FullestRoom { get; init; }
 
     /// <summary>The used part of the replica's connections, or of its streams if that is greater, in percent; null when not reported.</summary>
@@ -120,7 +120,7 @@ public sealed record ReplicaReport
     /// <summary>
     /// The replica's problems, by stable names: <c>unreachable</c>, <c>no_vote</c>, <c>no_leader</c>, <c>diverged</c>, <c>clock_skew</c>,
     /// <c>disk_paused</c>, <c>fetching_snapshot</c>, <c>not_listed</c>, <c>stale</c>, <c>certificate_unusable</c>, the reason for a missing vote
-    /// (<c>waits_to_found</c>, <c>refuses_to_found</c> or <c>has_moved</c>), or the code of the fault that stopped it. Empty when there are none.
+    /// (<c>waits_to_found</c>, <c>refuses_to_found</c> or <c>has_moved</c>), or the code of the fatal error that stopped it. Empty when there are none.
     /// </summary>
     public ImmutableArray<string> Health { get; init; } = [];
 

@@ -96,13 +96,13 @@ public enum ReplicaRole
     /// <summary>The replica has no vote: it waits to be added, or was removed.</summary>
     Standby,
 
-    /// <summary>The replica has stopped for good because of a fault.</summary>
+    /// <summary>The replica has stopped permanently because of a fatal error.</summary>
     Stopped,
 
     /// <summary>The replica was removed from the cluster. Only other replicas report this role.</summary>
     Removed,
 
-    /// <summary>The replica is a voter or a reader, but does not answer. Only other replicas report this role.</summary>
+    /// <summary>The replica is a voter or a reader, but does not respond. Only other replicas report this role.</summary>
     Unreachable,
 
     /// <summary>The replica never has a vote, and copies the log from other replicas.</summary>

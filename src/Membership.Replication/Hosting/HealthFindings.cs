@@ -53,11 +53,11 @@ internal static class HealthFindings
 
     public static HealthFinding CallsLeader(ReplicaStatus status, bool canCall) => new("calls_leader", canCall || status.Leader is null
         ? null
-        : $"Calls or large changes of this replica do not reach the leader '{status.Leader}', or its answers do not arrive: send clients to another replica, "
+        : $"Calls or large writes from this replica do not reach the leader '{status.Leader}', or its responses are lost: send clients to another replica, "
             + "and check firewalls, routes and the MTU towards the leader's peer address.", IsServed: status.Role == ReplicaRole.Reader);
 
     public static HealthFinding Applies(ReplicaStatus status, bool standsStill) => new("applies", standsStill
-        ? "Entries wait, but this replica applies none of them: send clients to another replica. If it lasts, check the disk and the links from the leader."
+        ? "Entries are pending, but this replica applies none: send clients to another replica. If it lasts, check the disk and the links from the leader."
         : null, IsServed: status.Role == ReplicaRole.Reader);
 
     public static HealthFinding ReaderHasState(bool waits) => new("reader_has_state", waits
@@ -96,7 +96,7 @@ internal static class HealthFindings
     private static string RemedyFor(ReplicaFaultKind kind) => kind switch
     {
         ReplicaFaultKind.UnsupportedFormat => "Start it with the newer version of the library.",
-        ReplicaFaultKind.DiskFull => "Make room, then start it again.",
+        ReplicaFaultKind.DiskFull => "Free some disk space, then start it again.",
         ReplicaFaultKind.LogFailed or ReplicaFaultKind.DiskSlow or ReplicaFaultKind.SnapshotFailed => "Check the disk, then start it again.",
         ReplicaFaultKind.ApplyFailed => "A restart alone does not help.",
         ReplicaFaultKind.Removed => "Empty its data folder before you add it again, or leave it off.",
@@ -118,9 +118,9 @@ internal static class HealthFindings
     }
 
     private static string TimeProblem(TimeSpan ahead) =>
-        $"Cluster time is {ahead:d\\.hh\\:mm\\:ss} ahead of this machine's clock, and signed changes are refused as expired. "
+        $"Cluster time is {ahead:d\\.hh\\:mm\\:ss} ahead of this machine's clock, and signed writes are rejected as expired. "
         + "If the clock is wrong, set it by NTP. "
-        + "If it is right, cluster time goes back within a minute, unless signed changes were accepted in the time ahead: "
+        + "If it is right, cluster time goes back within a minute, unless signed writes were accepted in the time ahead: "
         + "then run 'membership cluster correct-time'.";
 
     public static HealthFinding DiskAnswers(TimeSpan? pause) => new("disk_answers", pause is { } time
@@ -139,7 +139,7 @@ internal static class HealthFindings
 
     public static HealthFinding HasRoomForSnapshots(string? shortage) => new("snapshots_have_room", shortage is null
         ? null
-        : $"There is no room for a snapshot ({shortage}): free some space before the log runs out of it, too.", IsServed: true);
+        : $"There is no disk space for a snapshot ({shortage}): free some space before the log fills the disk.", IsServed: true);
 }
 
 /// <summary>

@@ -12,7 +12,7 @@ public static class MembershipReplicaHost
 {
     /// <summary>
     /// Runs the host until it is stopped or cannot continue, and returns the exit code for the process. Logs the reason for a failure instead of throwing an
-    /// exception. A SIGHUP does not end the process.
+    /// exception. A SIGHUP does not terminate the process.
     /// </summary>
     /// <param name="host">A host with <c>AddMembershipReplica</c>. The caller disposes it.</param>
     /// <param name="token">Stops the host.</param>

@@ -12,8 +12,8 @@ namespace Microsoft.Extensions.DependencyInjection;
 public static class MembershipReplicaServices
 {
     /// <summary>
-    /// Adds a <see cref="MembershipReplica"/> and its health checks. The replica starts and stops with the host. The host refuses to start with wrong options.
-    /// When the host stops, a leader first hands leadership over. A replica that stops for good ends the host with an exit code of
+    /// Adds a <see cref="MembershipReplica"/> and its health checks. The replica starts and stops with the host. The host fails to start with invalid options.
+    /// When the host stops, a leader first hands leadership over. A replica that stops permanently shuts down the host with an exit code of
     /// <see cref="ReplicaExitCode"/>, unless <see cref="MembershipReplicaOptions.StopHostOnFault"/> is false.
     /// </summary>
     /// <param name="services">The host's services.</param>

@@ -20,7 +20,7 @@ public static class ReplicaExitCode
     // Each switch names every value and has no default. So the compiler requires a decision for each new value.
 #pragma warning disable CS8524
 
-    /// <summary>Returns the exit code after a fault of this kind.</summary>
+    /// <summary>Returns the exit code after a fatal error of this kind.</summary>
     public static int Of(ReplicaFaultKind kind) => kind switch
     {
         ReplicaFaultKind.DiskFull => TryAgain,
@@ -34,7 +34,7 @@ public static class ReplicaExitCode
         ReplicaFaultKind.UnsupportedFormat => NeedsOperator,
     };
 
-    /// <summary>Returns the exit code when a replica refuses its data folder for this reason.</summary>
+    /// <summary>Returns the exit code when a replica rejects its data folder for this reason.</summary>
     public static int Of(DataFolderProblem problem) => problem switch
     {
         DataFolderProblem.Locked => TryAgain,

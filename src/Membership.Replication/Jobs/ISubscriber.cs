@@ -19,7 +19,7 @@ public interface ISubscriber
 }
 
 /// <summary>An event for a subscriber.</summary>
-/// <param name="Id">Identifies the event. A repeated event has the same id on every replica, and no other founding repeats it.</param>
+/// <param name="Id">Identifies the event. A redelivered event has the same id on every replica, and ids are unique across bootstraps.</param>
 /// <param name="Applied">The event with its revision, time and actor.</param>
 public sealed record Delivery(string Id, AppliedEvent Applied)
 {
@@ -30,10 +30,10 @@ public sealed record Delivery(string Id, AppliedEvent Applied)
     /// <remarks>Most events about a network change no member. To follow the members, use <see cref="MemberChanges.ChangedMembers"/>.</remarks>
     public Scope Scope => EventSubjects.Of(Event) is var of ? new(of.Network, of.Node.IsNobody ? null : of.Node) : default;
 
-    /// <summary>The fencing number. Each later leader has a higher one, so a receiver stores the highest, and refuses deliveries with a lower one.</summary>
+    /// <summary>The fencing number. Each later leader has a higher one, so a receiver stores the highest, and rejects deliveries with a lower one.</summary>
     public long Term { get; init; }
 
-    /// <summary>Names the founding of the cluster. When it changes, as after a restore, stored terms and data are void.</summary>
+    /// <summary>The cluster's founding id. When it changes, as after a restore, stored terms and data are void.</summary>
     public string History { get; init; } = "";
 }
 

@@ -26,7 +26,7 @@ internal sealed class JobMonitor(string name, TimeProvider time, ILogger logger)
 
     /// <summary>What is stuck; null when nothing is.</summary>
     public string? Problem => _outlives ?? (_call is { } call && CallAge is var age && age >= StuckAfter
-        ? $"{name} has handled revision {call.Revision} for {age.TotalSeconds:0} s, and later events wait: give its calls a time limit."
+        ? $"{name} has been handling revision {call.Revision} for {age.TotalSeconds:0} s, and later events wait: give its calls a timeout."
         : null);
 
     /// <summary>Sets the source of <see cref="Backlog"/> for this leadership.</summary>
@@ -62,7 +62,7 @@ internal sealed class JobMonitor(string name, TimeProvider time, ILogger logger)
         await running.WaitAsync(StuckAfter, time, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!running.IsCompleted)
         {
-            _outlives = $"{name} still runs after its leadership has ended, and cannot start again: pass the cancellation token to every call in it.";
+            _outlives = $"{name} is still running after leadership was lost, and cannot start again: pass the cancellation token to every call in it.";
             logger.JobOutlivesLeadership(name, StuckAfter.TotalSeconds);
         }
 

@@ -18,7 +18,7 @@ public sealed class MembershipSubscriptions
     /// <summary>Returns when the subscriber has handled every event up to a revision.</summary>
     /// <param name="name">The subscription.</param>
     /// <param name="revision">The revision of an outcome.</param>
-    /// <param name="cancel">Ends the wait, which has no time limit of its own.</param>
+    /// <param name="cancel">Cancels the wait, which has no timeout of its own.</param>
     /// <exception cref="ArgumentException">The host has no such subscription.</exception>
     /// <exception cref="ReplicaUnavailableException">The replica has stopped or is in quarantine.</exception>
     public async Task WaitAsync(string name, ulong revision, CancellationToken cancel = default)
@@ -45,7 +45,7 @@ public sealed class MembershipSubscriptions
 
     /// <summary>Skips the waiting events. The subscriber gets one call of <see cref="ISubscriber.HandleGapAsync"/> with the current state instead.</summary>
     /// <param name="name">The subscription.</param>
-    /// <param name="cancel">Ends the wait. The restart may still happen.</param>
+    /// <param name="cancel">Cancels the wait. The restart may still happen.</param>
     /// <returns>The revision for <see cref="WaitAsync"/>, which returns after that call.</returns>
     /// <exception cref="ArgumentException">The host has no such subscription.</exception>
     /// <exception cref="InvalidOperationException">A voter has a release before 0.7.0, or holds the state version.</exception>

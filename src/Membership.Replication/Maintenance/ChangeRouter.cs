@@ -4,7 +4,7 @@ using Membership.Replication.Transport;
 
 namespace Membership.Replication;
 
-/// <summary>A change of the cluster was refused, and nothing was changed. Solve the problem that the message names, then try again.</summary>
+/// <summary>A change of the cluster was rejected, and nothing was changed. Solve the problem that the message names, then try again.</summary>
 /// <param name="code">The reason, as <see cref="Code"/>.</param>
 /// <param name="message">A sentence for the operator.</param>
 public sealed class ClusterChangeException(Code code, string message) : Exception(message)
@@ -68,7 +68,7 @@ internal sealed class ChangeRouter(
                     break;
                 case Code.NotLeader:
                     if (time.GetElapsedTime(since) > (cluster.IsVoter ? limit : WithoutVoteMax)) throw new ReplicaUnavailableException(
-                        answer.Message ?? "No leader answers.");
+                        answer.Message ?? "No leader responds.");
                     break;
                 case Code.InvalidArgument when change.Kind == (int)ClusterChangeKind.AddReader:
                     throw new ClusterChangeException(Code.UnknownCommand, "The leader runs a release without readers: upgrade every voter first.");

@@ -92,7 +92,7 @@ internal sealed class LeadershipTransfer(
             isEnough: answers => answers.Count(isTold => isTold) >= int.Max(needed, 1),
             answerMax: needed > 0 ? null : _tellMax).ConfigureAwait(false);
         if (answers.Count(isTold => isTold) < needed)
-            throw new ClusterChangeException(Code.ReplicaNotReady, $"Too few voters answer to elect '{notice.Successor}'.");
+            throw new ClusterChangeException(Code.ReplicaNotReady, $"Too few voters are reachable to elect '{notice.Successor}'.");
     }
 
     // From here on the hand-over cannot be cancelled, because the cluster needs a leader.

@@ -32,7 +32,7 @@ internal sealed class VoterAdmission(PeerSet peers, ReadBarrier reads, (string? 
         }
         catch (PeerUnavailableException e)
         {
-            throw NotReady($"'{replica.Id}' does not answer: {e.Message}");
+            throw NotReady($"'{replica.Id}' does not respond: {e.Message}");
         }
     }
 

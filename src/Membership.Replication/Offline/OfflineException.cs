@@ -96,7 +96,7 @@ public enum OfflineProblem
     /// <summary><c>folder_damaged</c>: the file that describes the owner or the file that contains the voters is missing or damaged.</summary>
     FolderDamaged,
 
-    /// <summary><c>folder_unfinished</c>: a restore or a recovery into the folder was interrupted. Repeat the same command to finish it.</summary>
+    /// <summary><c>folder_unfinished</c>: a restore or a recovery into the folder was interrupted. Run the same command again to finish it.</summary>
     FolderUnfinished,
 
     /// <summary><c>folder_removed</c>: the cluster has removed the replica.</summary>

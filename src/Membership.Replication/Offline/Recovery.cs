@@ -12,7 +12,7 @@ public static class Recovery
 
     /// <summary>
     /// Converts the data folder of the surviving replica into a data folder of a new cluster. The old content is kept in a subfolder <c>former-…</c>. The new
-    /// cluster has another id, so it refuses replicas of the old cluster that reappear later.
+    /// cluster has another id, so it rejects replicas of the old cluster that reappear later.
     /// </summary>
     /// <remarks>
     /// If two replicas of five are left, choose the one with the newer log. Compare the states of <see cref="Survivor.Replay"/>: first their terms, then

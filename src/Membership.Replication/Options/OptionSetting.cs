@@ -76,7 +76,7 @@ internal static class OptionSetting
         ? throw new FormatException($"{part.Path} is not an option, because {setting.Path} is a single value: remove it.")
         : setting.Value;
 
-    public static string Text(IConfigurationSection setting) => ValueOf(setting) ?? throw Wrong(setting, "a text");
+    public static string Text(IConfigurationSection setting) => ValueOf(setting) ?? throw Wrong(setting, "a string");
 
     public static T Number<T>(IConfigurationSection setting)
         where T : struct, ISpanParsable<T> =>

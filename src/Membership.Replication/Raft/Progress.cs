@@ -134,7 +134,7 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
     private string? FindProblem(Voter voter)
     {
         if (directory.FindIdByRaftEndPoint(voter.EndPoint) is not { } id || !_callers.TryGetValue(id, out var caller)) return null;
-        if (voter.Silence > cluster.LongestTimeout) return $"'{id}' does not answer its Raft requests";
+        if (voter.Silence > cluster.LongestTimeout) return $"'{id}' does not respond to its Raft requests";
         if (IsSilent(caller)) return $"the calls of '{id}' do not arrive";
         return IsStalled(caller) ? $"'{id}' reports that entries or changes do not pass their link, or that it cannot apply them" : null;
     }

@@ -20,7 +20,7 @@ public sealed record ReplicaDivergence(DivergenceStage Stage, long Index, StateD
     /// <summary>The folder with a copy of the differing state; null until it is written.</summary>
     public string? Evidence { get; init; }
 
-    /// <summary>The obstacle to the repair, such as peers that do not answer; null when none is known.</summary>
+    /// <summary>The obstacle to the repair, such as peers that do not respond; null when none is known.</summary>
     public string? Obstacle { get; init; }
 
     /// <summary>A description of the problem for the operator.</summary>

@@ -50,7 +50,7 @@ internal sealed class LogPuller(
 
             // A single voter of another founding may be a removed machine that was used again.
             if (peers.Founding is { } founding && sources.AreAllVoters(founding.IsForeign))
-                throw new ReplicaFaultException(new(ReplicaFaultKind.HistoryLost, $"All voters have founded the cluster again: {founding.LastRefusal}."));
+                throw new ReplicaFaultException(new(ReplicaFaultKind.HistoryLost, $"All voters have bootstrapped the cluster again: {founding.LastRefusal}."));
             if (_lines.IsDue($"{source} {problem}")) logger.SourceFails(source, problem);
             chain.Via = [];
             _window.Close();
@@ -167,7 +167,7 @@ internal sealed class LogPuller(
         catch (TimeoutException e)
         {
             PullWindow.Abandon(call);
-            throw new PeerUnavailableException("it does not answer in time", e);
+            throw new PeerUnavailableException("it does not respond in time", e);
         }
     }
 

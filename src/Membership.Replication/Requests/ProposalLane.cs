@@ -13,9 +13,9 @@ namespace Membership.Replication;
 /// <remarks>
 /// Thread-safe. <see cref="MembershipReplica.OpenLane"/> creates a lane. A lane needs no disposal. The order also holds when the leader changes: proposals
 /// that the former leader did not decide are retried one at a time, before any later ones. The order is not guaranteed for a change with the outcome
-/// <see cref="Code.OutcomeUnknown"/>, because that change may still happen after later changes. When a full queue refuses a proposal with
-/// <see cref="Code.Overloaded"/>, the lane refuses all later proposals until <see cref="Resume"/> is called. This keeps the order even if the caller sent
-/// later proposals before it received the refusal.
+/// <see cref="Code.OutcomeUnknown"/>, because that change may still happen after later changes. When a full queue rejects a proposal with
+/// <see cref="Code.Overloaded"/>, the lane rejects all later proposals until <see cref="Resume"/> is called. This keeps the order even if the caller sent
+/// later proposals before it received the rejection.
 /// </remarks>
 public sealed class ProposalLane
 {
@@ -52,7 +52,7 @@ public sealed class ProposalLane
     /// </summary>
     /// <param name="mutation">The change.</param>
     /// <param name="actor">The author of the change, as authenticated by the caller.</param>
-    /// <param name="token">Ends the wait. The change may still happen.</param>
+    /// <param name="token">Cancels the wait. The change may still happen.</param>
     public Task<Outcome> ProposeAsync(Mutation mutation, Actor actor, CancellationToken token = default)
     {
         ArgumentNullException.ThrowIfNull(mutation);
@@ -64,7 +64,7 @@ public sealed class ProposalLane
     /// <see cref="MembershipReplica.ProposeAsync(Proposal, CancellationToken)"/>.
     /// </summary>
     /// <param name="proposal">The change, its author and its request id.</param>
-    /// <param name="token">Ends the wait. The change may still happen.</param>
+    /// <param name="token">Cancels the wait. The change may still happen.</param>
     public Task<Outcome> ProposeAsync(Proposal proposal, CancellationToken token = default)
     {
         ArgumentNullException.ThrowIfNull(proposal);
@@ -72,7 +72,7 @@ public sealed class ProposalLane
         return proposal.Fingerprint == default ? ProposeWithFingerprintAsync(proposal, token) : ProposeAsync(proposal, canGoElsewhere: IsOfClient, token);
     }
 
-    /// <summary>Accepts proposals again after a refusal. Call this method once you know which proposals were refused.</summary>
+    /// <summary>Accepts proposals again after a rejection. Call this method once you know which proposals were rejected.</summary>
     public void Resume()
     {
         lock (_sync) _refusal = null;

@@ -105,7 +105,7 @@ internal sealed class ReadBarrier
         }
         catch (LogFailedException e)
         {
-            throw new ReplicaUnavailableException("The replica has stopped for good.", e);
+            throw new ReplicaUnavailableException("The replica has stopped permanently.", e);
         }
         catch (TimeoutException e)
         {

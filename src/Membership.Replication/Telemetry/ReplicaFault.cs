@@ -4,9 +4,9 @@ namespace Membership.Replication;
 /// The reason why a replica stopped for good. The replica no longer takes part in the cluster, and serves no requests. The process should end with the exit
 /// code that <see cref="ReplicaExitCode"/> returns for the kind.
 /// </summary>
-/// <param name="Kind">The kind of the fault.</param>
+/// <param name="Kind">The kind of the fatal error.</param>
 /// <param name="Message">A sentence for the operator.</param>
-/// <param name="Exception">The exception that caused the fault; null for none.</param>
+/// <param name="Exception">The exception that caused the fatal error; null for none.</param>
 public sealed record ReplicaFault(ReplicaFaultKind Kind, string Message, Exception? Exception = null)
 {
     /// <summary>The stable name of the kind, such as <c>disk_slow</c>.</summary>
@@ -24,7 +24,7 @@ public sealed record ReplicaFault(ReplicaFaultKind Kind, string Message, Excepti
     };
 }
 
-/// <summary>The kinds of faults that stop a replica for good.</summary>
+/// <summary>The kinds of fatal errors that stop a replica permanently.</summary>
 public enum ReplicaFaultKind
 {
     /// <summary>
@@ -38,7 +38,7 @@ public enum ReplicaFaultKind
     /// <summary><c>disk_slow</c>: a write to the disk took longer than <see cref="MembershipReplicaOptions.DiskWaitLimitMs"/>.</summary>
     DiskSlow,
 
-    /// <summary><c>disk_full</c>: there is no room for the log or a snapshot. Free some space, then start the replica again.</summary>
+    /// <summary><c>disk_full</c>: there is no disk space for the log or a snapshot. Free some space, then start the replica again.</summary>
     DiskFull,
 
     /// <summary><c>snapshot_failed</c>: a snapshot cannot be written.</summary>
@@ -67,7 +67,7 @@ public enum ReplicaFaultKind
 /// </summary>
 public sealed class ReplicaFaultException : Exception
 {
-    /// <summary>Creates the exception for a fault.</summary>
+    /// <summary>Creates the exception for a fatal error.</summary>
     public ReplicaFaultException(ReplicaFault fault)
         : base(fault?.Message, fault?.Exception)
     {
@@ -75,7 +75,7 @@ public sealed class ReplicaFaultException : Exception
         Fault = fault;
     }
 
-    /// <summary>The fault that stopped the replica.</summary>
+    /// <summary>The fatal error that stopped the replica.</summary>
     public ReplicaFault Fault { get; }
 }
 

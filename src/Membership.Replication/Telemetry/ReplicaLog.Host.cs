@@ -7,12 +7,12 @@ internal static partial class ReplicaLog
 {
     /// <summary>Later events of the subscription wait until the call ends.</summary>
     [OperatorAction("Add timeouts to the subscriber's calls. Transferring leadership cancels the stuck call.")]
-    [LoggerMessage(212, LogLevel.Warning, "The subscription {Name} has handled revision {Revision} for more than {Seconds} s.")]
+    [LoggerMessage(212, LogLevel.Warning, "The subscription {Name} has been handling revision {Revision} for more than {Seconds} s.")]
     public static partial void SubscriberIsStuck(this ILogger logger, string name, ulong revision, double seconds);
 
     /// <summary>The work cannot start again on this replica, and may run beside that of the next leader.</summary>
     [OperatorAction("Pass the cancellation token to every call in that code.")]
-    [LoggerMessage(213, LogLevel.Warning, "The job or subscription {Name} still runs {Seconds} s after its leadership has ended.")]
+    [LoggerMessage(213, LogLevel.Warning, "The job or subscription {Name} is still running {Seconds} s after leadership was lost.")]
     public static partial void JobOutlivesLeadership(this ILogger logger, string name, double seconds);
 
     /// <summary><see cref="MembershipReplicaOptions.StopHostOnFault"/> is false.</summary>
@@ -25,7 +25,7 @@ internal static partial class ReplicaLog
     public static partial void RaisedThreadPoolMinimum(this ILogger logger, long milliseconds, int before, int after);
 
     /// <summary>Work no longer waits, or the replica stops.</summary>
-    [LoggerMessage(216, LogLevel.Information, "Lowered the minimum of the thread pool from {Before} to {After} threads.")]
+    [LoggerMessage(216, LogLevel.Information, "Lowered the thread pool minimum from {Before} to {After} threads.")]
     public static partial void LoweredThreadPoolMinimum(this ILogger logger, int before, int after);
 
     /// <summary>Heartbeats and votes are late, so the cluster may lose its leader.</summary>
@@ -36,7 +36,7 @@ internal static partial class ReplicaLog
     /// <summary>Until the pauses are short again, a lost leader is replaced more slowly.</summary>
     [LoggerMessage(
         225, LogLevel.Information,
-        "The garbage collector has stopped the process for {Milliseconds} ms. Raised the timeouts to {Times} times their configured values.")]
+        "The GC paused the process for {Milliseconds} ms. Raised the timeouts to {Times} times their configured values.")]
     public static partial void TimeoutsFollowPauses(this ILogger logger, long milliseconds, int times);
 
     /// <summary>The library depends on details of DotNext, so another version may break its guarantees.</summary>
@@ -45,7 +45,7 @@ internal static partial class ReplicaLog
     public static partial void RaftPackageIsUntested(this ILogger logger, string loaded, string tested);
 
     /// <summary>The data folder was empty, and the options list only this replica.</summary>
-    [LoggerMessage(219, LogLevel.Information, "Founding the new cluster {Cluster} in the empty folder {Folder}, with this replica as its only voter.")]
+    [LoggerMessage(219, LogLevel.Information, "Bootstrapping the new cluster {Cluster} in the empty folder {Folder}, with this replica as its only voter.")]
     public static partial void FoundsAlone(this ILogger logger, string cluster, string folder);
 
     /// <summary>The host has called <c>AddDevelopmentMembership</c>.</summary>

@@ -16,17 +16,17 @@ internal static partial class ReplicaLog
 
     /// <summary>Changes make no progress through this leader. It lets the others stand for election first.</summary>
     [OperatorAction("Check the link or disk named in the message. A healthy, connected majority keeps serving clients.")]
-    [LoggerMessage(204, LogLevel.Warning, "This replica gives up leadership, because {Cause}.")]
+    [LoggerMessage(204, LogLevel.Warning, "This replica is stepping down as leader, because {Cause}.")]
     public static partial void GivesWay(this ILogger logger, string cause);
 
     /// <summary>This replica can neither forward changes nor confirm reads, and is not ready.</summary>
     [OperatorAction("Check firewalls, routes and the MTU from this replica to the leader's peer address.")]
-    [LoggerMessage(205, LogLevel.Warning, "The leader {Leader} does not answer the calls or the large changes of this replica.")]
+    [LoggerMessage(205, LogLevel.Warning, "The leader {Leader} does not respond to calls or large writes from this replica.")]
     public static partial void CannotCallLeader(this ILogger logger, string leader);
 
     /// <summary>This replica answers no linearizable reads, and is not ready.</summary>
     [OperatorAction("If it persists, check the disk and connectivity from the leader. A replica that is fetching a large snapshot recovers on its own.")]
-    [LoggerMessage(206, LogLevel.Warning, "Entries wait, but this replica has stopped applying at index {Index}.")]
+    [LoggerMessage(206, LogLevel.Warning, "Entries are pending, but this replica has stopped applying at index {Index}.")]
     public static partial void ApplyingStandsStill(this ILogger logger, long index);
 
     /// <summary>This voter answers late, and gives way as the leader.</summary>

@@ -195,11 +195,11 @@ internal static partial class ReplicaLog
 
     /// <summary>The replica tries again. It stops when there is no room for the log either.</summary>
     [OperatorAction("Free up disk space.")]
-    [LoggerMessage(154, LogLevel.Warning, "There is no room for a snapshot, so the log keeps growing: {Problem}")]
+    [LoggerMessage(154, LogLevel.Warning, "There is no disk space for a snapshot, so the log keeps growing: {Problem}")]
     public static partial void SnapshotLacksRoom(this ILogger logger, string problem);
 
     /// <summary>A snapshot was written.</summary>
-    [LoggerMessage(155, LogLevel.Information, "There is room for snapshots again.")]
+    [LoggerMessage(155, LogLevel.Information, "There is disk space for snapshots again.")]
     public static partial void SnapshotHasRoom(this ILogger logger);
 
     /// <summary>A supervisor starts the program again only after exit code 75.</summary>
@@ -213,7 +213,7 @@ internal static partial class ReplicaLog
     public static partial void WriteFailed(this ILogger logger, string problem);
 
     [OperatorAction("Follow the message.")]
-    [LoggerMessage(158, LogLevel.Critical, "The program ends with exit code {Code}: {Message}")]
+    [LoggerMessage(158, LogLevel.Critical, "The process is exiting with code {Code}: {Message}")]
     public static partial void CannotRun(this ILogger logger, int code, string message);
 
     /// <summary>Other changed settings take effect only when the program starts again.</summary>
@@ -230,12 +230,12 @@ internal static partial class ReplicaLog
 
     /// <summary>The caller is a replica of another cluster, has a wrong certificate, or is an unknown program.</summary>
     [OperatorAction("Find out which program connects from there.")]
-    [LoggerMessage(161, LogLevel.Warning, "A connection from {RemoteEndPoint} was refused: {Reason}")]
+    [LoggerMessage(161, LogLevel.Warning, "A connection from {RemoteEndPoint} was rejected: {Reason}")]
     public static partial void RaftConnectionRefused(this ILogger logger, EndPoint? remoteEndPoint, string reason);
 
     /// <summary>The peer sends the proposals again under the same request ids.</summary>
     [OperatorAction("Report it if it recurs.")]
-    [LoggerMessage(162, LogLevel.Warning, "A batch that {Peer} forwarded ended without an outcome.")]
+    [LoggerMessage(162, LogLevel.Warning, "A batch that {Peer} forwarded failed without an outcome.")]
     public static partial void ForwardedBatchFailed(this ILogger logger, Exception problem, string peer);
 
     /// <summary>The peer receives an error.</summary>
@@ -255,7 +255,7 @@ internal static partial class ReplicaLog
 
     /// <summary>The caller broke the protocol, or stopped.</summary>
     [OperatorAction("Nothing, if that replica was stopped. Otherwise follow the message, or find out which program connects from there.")]
-    [LoggerMessage(166, LogLevel.Warning, "The connection from {Remote} ended: {Problem}")]
+    [LoggerMessage(166, LogLevel.Warning, "The connection from {Remote} closed: {Problem}")]
     public static partial void PeerConnectionEnded(this ILogger logger, EndPoint? remote, string problem);
 
     /// <summary>This replica tries again at the next request.</summary>
@@ -279,11 +279,11 @@ internal static partial class ReplicaLog
     public static partial void PeerMayNotChangeCluster(this ILogger logger, string peer);
 
     /// <summary>This happens when a replica starts or stops, and when a program only tests whether the port is open.</summary>
-    [LoggerMessage(171, LogLevel.Debug, "A connection from {RemoteEndPoint} ended before the caller identified itself.")]
+    [LoggerMessage(171, LogLevel.Debug, "A connection from {RemoteEndPoint} closed before the caller identified itself.")]
     public static partial void RaftConnectionGone(this ILogger logger, EndPoint? remoteEndPoint);
 
     [OperatorAction("Fix the DNS server. Until then, a replica that changes its address is discovered late or not at all.")]
-    [LoggerMessage(172, LogLevel.Warning, "The look-up of {Host} is slow or fails, so its last known addresses are used: {Problem}.")]
+    [LoggerMessage(172, LogLevel.Warning, "The DNS lookup for {Host} is slow or fails, so its last known addresses are used: {Problem}.")]
     public static partial void NameServerFails(this ILogger logger, string host, string problem);
 
     // Certificates, including those for clients.
@@ -362,7 +362,7 @@ internal static partial class ReplicaLog
 
     /// <summary>The cluster cannot use new features until that replica is corrected.</summary>
     [OperatorAction("Remove that replica, then add it back with an empty data folder and the same secret file as the others.")]
-    [LoggerMessage(194, LogLevel.Warning, "The state version cannot rise: {Replica} and this replica do not have the same cluster secret.")]
+    [LoggerMessage(194, LogLevel.Warning, "The state version cannot be upgraded: {Replica} and this replica do not have the same cluster secret.")]
     public static partial void HoldsVersion(this ILogger logger, string replica);
 
     // The application's work.
@@ -374,7 +374,7 @@ internal static partial class ReplicaLog
 
     /// <summary>The host waits for the application's code.</summary>
     [OperatorAction("Pass the cancellation token to every call in that code.")]
-    [LoggerMessage(211, LogLevel.Warning, "The job or subscription {Name} has not ended yet, and delays the stop.")]
+    [LoggerMessage(211, LogLevel.Warning, "The job or subscription {Name} has not finished yet, and is delaying shutdown.")]
     public static partial void JobDelaysStop(this ILogger logger, string name);
 
     // Load.

@@ -38,7 +38,7 @@ internal sealed record BackupPlan(string Folder, TimeSpan Every, int Kept)
     private void ForbidEmptyFounding(MembershipReplicaOptions options)
     {
         if (!options.Bootstrap || new BackupFolder(Folder, options.ClusterId, options.ReplicaId).FindWithData() is not { } file) return;
-        options.FoundingObstacle = $"No empty cluster '{options.ClusterId}' is founded beside its backup {file}. Restore the backup with "
+        options.FoundingObstacle = $"Cannot bootstrap an empty cluster '{options.ClusterId}' because it has the backup {file}. Restore the backup with "
             + "'membership snapshot restore'. To begin with an empty cluster, move the backups away, and start the replica again.";
     }
 

@@ -110,7 +110,7 @@ internal sealed class BackupService : BackgroundService
             if (others.Count > _othersLogged)
             {
                 _logger.LogWarning(
-                    "{Count} backups such as {File} are from another founding or a later revision, or are unreadable. They stay until you delete them.",
+                    "{Count} backups such as {File} have a different founding id or a later revision, or are unreadable. They stay until you delete them.",
                     others.Count, others[0]);
             }
 

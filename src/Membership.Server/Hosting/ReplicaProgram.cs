@@ -73,7 +73,7 @@ internal static class ReplicaProgram
         if (plan.Page is { } page)
         {
             var readers = page.Tokens is null ? "every account of this machine can read it: see --page-demands-token" : "it requires an admin token";
-            log.LogInformation("The page is at http://127.0.0.1:{Port}/, and {Readers}.", page.Port, readers);
+            log.LogInformation("The dashboard is at http://127.0.0.1:{Port}/, and {Readers}.", page.Port, readers);
         }
 
         if (ReplicaSettings.IsOn(plan.Settings, "dev")) Console.WriteLine(TrialSettings.Describe(plan.Settings));

@@ -66,7 +66,8 @@ internal static partial class SettingNames
             }
 
             if (IsEmpty(name, value, isEnvironment)) continue;
-            if (!settings.TryAdd(name, value ?? "")) throw new FormatException($"{show(key)} repeats the setting {name} under another name: remove one of them");
+            if (!settings.TryAdd(name, value ?? ""))
+                throw new FormatException($"{show(key)} duplicates the setting {name} under another name: remove one of them");
         }
 
         return settings;

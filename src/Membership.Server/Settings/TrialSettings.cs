@@ -30,7 +30,7 @@ internal static class TrialSettings
         if (!ReplicaSettings.IsOn(settings, "dev") || settings["cluster"] is not { } cluster) return null;
         var added = string.Join(", ", DefaultsFor(settings).Keys.Where(name => settings[name] is null).DefaultIfEmpty("none"));
         var advice = IsOfDeployment(settings)
-            ? "The other settings are those of a deployment, so only --bootstrap founds a cluster. Remove --dev."
+            ? "The other settings are those of a deployment, so only --bootstrap creates a cluster. Remove --dev."
             : "Remove --dev unless this is a trial.";
         return $"--dev adds these settings to the cluster {cluster}: {added}. {advice}";
     }

@@ -15,7 +15,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: membership, instance: "a:9464" }
             exp_annotations:
-              summary: The replica at a:9464 does not answer.
+              summary: The replica at a:9464 does not respond.
               description: Start the replica, or check the network. A cluster of three needs two running replicas, and a cluster of five needs three.
       - { eval_time: 5m, alertname: MembershipNoLeader, exp_alerts: [] }
 

@@ -7,7 +7,7 @@ groups:
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: The replica at {{ $labels.instance }} does not answer.
+          summary: The replica at {{ $labels.instance }} does not respond.
           description: Start the replica, or check the network. A cluster of three needs two running replicas, and a cluster of five needs three.
 
       - alert: MembershipNoLeader
@@ -81,8 +81,8 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: A shared room in the state of replica {{ $labels.otel_scope_membership_replica_id }} is {{ $value | humanizePercentage }} full.
-          description: The command 'membership health' names the room and the remedy. A full room refuses the changes of all callers that need it.
+          summary: A shared quota in the state of replica {{ $labels.otel_scope_membership_replica_id }} is {{ $value | humanizePercentage }} full.
+          description: The command 'membership health' names the quota and the remedy. Once it is full, all writes that need it are rejected.
 
       - alert: MembershipConnectionsNearlyFull
         expr: membership_wire_usage >= 0.8
@@ -113,7 +113,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: Replica {{ $labels.otel_scope_membership_replica_id }} refuses {{ $value | humanize }} credentials per second.
+          summary: Replica {{ $labels.otel_scope_membership_replica_id }} rejects {{ $value | humanize }} credentials per second.
           description: Log event 300 contains the addresses. A client may use an old token, or an attacker may be guessing.
 
       - alert: MembershipBackupOld

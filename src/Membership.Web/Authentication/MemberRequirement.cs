@@ -8,8 +8,8 @@ namespace Membership.Web;
 
 /// <summary>Requires that the calling node is a member of a network, and is not suspended. The backbone and an unknown network admit nobody.</summary>
 /// <remarks>
-/// A replica answers from a state with every change that was acknowledged before the request, and the library's streams end when the requirement no longer
-/// holds. A gateway answers from the certificate.
+/// A replica checks a state with every change that was acknowledged before the request, and the library's streams close when the requirement no longer
+/// holds. A gateway checks the certificate.
 /// </remarks>
 public sealed class MemberRequirement : IAuthorizationRequirement, IAuthorizationHandler
 {
@@ -33,7 +33,7 @@ public sealed class MemberRequirement : IAuthorizationRequirement, IAuthorizatio
         return Task.CompletedTask;
     }
 
-    /// <summary>Describes the requirement for the log of a refusal.</summary>
+    /// <summary>Describes the requirement for the log message when access is denied.</summary>
     public override string ToString() =>
         $"The node needs the role {Role.ToText()}{(Tag is null ? "" : $" and the tag {Tag}")} in network {Network?.ToString() ?? $"{{{RouteParameter}}} of the route"}.";
 

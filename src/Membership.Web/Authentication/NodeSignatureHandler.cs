@@ -31,8 +31,8 @@ internal sealed class NodeSignatureHandler(
 
     private static readonly Refusal Unknown = new(Code.UnknownSigner, "The key is not the current key of a node. It may be replaced, or its node may have expired.");
     private static readonly Refusal Unavailable = new(Code.Unavailable, "The registry cannot check the request now. Send it again with a new signature.");
-    private static readonly Refusal OtherRegistry = new(Code.WrongCluster, $"The request is refused, because {ForeignCursors.Refusal.Detail}.");
-    private static readonly Refusal LostAccess = new(Code.NotAMember, $"The request is refused, because {MemberCondition.Lost.Detail}.");
+    private static readonly Refusal OtherRegistry = new(Code.WrongCluster, $"The request is rejected, because {ForeignCursors.Refusal.Detail}.");
+    private static readonly Refusal LostAccess = new(Code.NotAMember, $"The request is rejected, because {MemberCondition.Lost.Detail}.");
 
     protected override string Header => SignatureBase.InputHeader;
 

@@ -22,7 +22,7 @@ internal static class EnrolmentBody
             if (!PublicKey.TryParse(Find(fields, "publicKey") ?? "", out var key)) return Refuse("publicKey", "must be an Ed25519 key in base64");
             if (Find(fields, "joinKey") is not { } joinKey || JoinKeyText.Parse(joinKey) is null)
                 return Refuse("joinKey", "is not a whole join key, which begins with mjk_");
-            return Find(fields, "proof") is { } proof ? (new(key, joinKey, proof), null) : Refuse("proof", "must be a text");
+            return Find(fields, "proof") is { } proof ? (new(key, joinKey, proof), null) : Refuse("proof", "must be a string");
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {

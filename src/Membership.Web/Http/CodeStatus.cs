@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Membership.Web;
 
-/// <summary>Maps codes to HTTP status codes. The code in the body of the answer is more precise.</summary>
+/// <summary>Maps codes to HTTP status codes. The code in the body of the response is more precise.</summary>
 public static class CodeStatus
 {
     /// <summary>Returns the HTTP status of a client's outcome. It is 502 for null, which stands for a code that this library does not know.</summary>

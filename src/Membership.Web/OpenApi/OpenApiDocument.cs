@@ -49,7 +49,7 @@ internal static class OpenApiDocument
                 ["title"] = "Membership registry",
                 ["description"] = "Each command is a POST with its fields. Send an admin token in the header Authorization, or in the field admin_token. "
                     + "A node sends the schema Signed instead. Its payload has the command as type, the fields of the request, and the schema Claims. "
-                    + "Later releases add fields to answers.",
+                    + "Later releases add fields to responses.",
                 ["license"] = new JsonObject { ["name"] = "MIT", ["url"] = "https://opensource.org/license/mit" },
                 ["version"] = Version?.Split('+')[0] ?? "0",
             },
@@ -125,7 +125,7 @@ internal static class OpenApiDocument
         components.Schemas["Error"]!["properties"]!["code"]!["x-extensible-enum"] = new JsonArray([.. codes.Select(name => (JsonNode)name)]);
         return new()
         {
-            ["description"] = "Refused, or the outcome is unknown. See the code.",
+            ["description"] = "Rejected, or the outcome is unknown. See the code.",
             ["headers"] = new JsonObject
             {
                 ["Retry-After"] = new JsonObject { ["description"] = "With 429 and 503: the seconds until the next attempt.", ["schema"] = Number() },

@@ -72,6 +72,6 @@ internal sealed partial class ClusterPoller(Lazy<MembershipReplica> replica, Tim
         }
     }
 
-    [LoggerMessage(LogLevel.Debug, "The page could not ask the replicas how they are.")]
+    [LoggerMessage(LogLevel.Debug, "The dashboard could not get the status of the replicas.")]
     private static partial void LogPollFailed(ILogger logger, Exception problem);
 }

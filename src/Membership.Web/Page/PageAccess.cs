@@ -63,14 +63,14 @@ internal sealed partial class PageAccess(PageReaders readers, IServiceProvider s
 
     private static Refusal? CheckMachine(HttpContext context) =>
         context.Connection.RemoteIpAddress is null || !RequestOrigin.IsLoopback(context) || RequestOrigin.IsForwarded(context.Request)
-            ? new(StatusCodes.Status403Forbidden, "This page is for the machine that serves it.")
+            ? new(StatusCodes.Status403Forbidden, "The dashboard is available only on the machine that serves it.")
             : RequestOrigin.NamesLoopback(context.Request) ? null : new(StatusCodes.Status421MisdirectedRequest, "");
 
     private async ValueTask<Refusal?> CheckPasswordAsync(HttpContext context)
     {
         if (!context.Request.IsHttps && !RequestOrigin.IsLoopback(context) && !_options.Value.InsecurePlaintext)
-            return new(StatusCodes.Status403Forbidden, "This page asks for an admin token, which is sent over TLS alone: use https.");
-        if (!Tokens.Any()) return new(StatusCodes.Status403Forbidden, "This page asks for an admin token, and the registry has none.");
+            return new(StatusCodes.Status403Forbidden, "The dashboard requires an admin token, which is accepted only over TLS: use https.");
+        if (!Tokens.Any()) return new(StatusCodes.Status403Forbidden, "The dashboard requires an admin token, and the registry has none.");
         var hasPassword = context.Request.Headers.ContainsKey(HeaderNames.Authorization);
         var address = RequestOrigin.AddressOf(context);
         if (hasPassword) await admission.Limits.Budgets.Tokens.WaitToCheckAsync(address, context.RequestAborted);
@@ -87,7 +87,7 @@ internal sealed partial class PageAccess(PageReaders readers, IServiceProvider s
 
     private IEnumerable<string> Tokens => _options.Value.AllTokens;
 
-    [LoggerMessage(LogLevel.Warning, "The page refused a password that came from {Address}, port {Port}.")]
+    [LoggerMessage(LogLevel.Warning, "The dashboard rejected a password from {Address}, port {Port}.")]
     private static partial void LogRefused(ILogger logger, IPAddress address, int port);
 
     private bool ShowsToken(HttpRequest request)

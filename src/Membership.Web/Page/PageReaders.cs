@@ -1,6 +1,6 @@
 namespace Membership.Web;
 
-/// <summary>Determines who may read the page for operators. A policy of the application for the page replaces this setting.</summary>
+/// <summary>Determines who may read the dashboard. A policy of the application for the dashboard replaces this setting.</summary>
 public enum PageReaders
 {
     /// <summary>
@@ -9,7 +9,7 @@ public enum PageReaders
     Admins = 0,
 
     /// <summary>
-    /// Every user of this machine, without a password. A request is refused if it comes from another machine or through a proxy, or if it names another host.
+    /// Every user of this machine, without a password. A request is rejected if it comes from another machine or through a proxy, or if it names another host.
     /// </summary>
     ThisMachine = 1,
 

@@ -140,7 +140,7 @@ public sealed class MembershipStore
     /// <summary>Reads and verifies a snapshot, then replaces the state. An invalid snapshot changes nothing.</summary>
     /// <param name="snapshot">A stream at the first byte of a snapshot. The method reads it to its end.</param>
     /// <returns>The new state.</returns>
-    /// <exception cref="SnapshotFormatException">The snapshot is invalid. The message names the fault and its position.</exception>
+    /// <exception cref="SnapshotFormatException">The snapshot is invalid. The message names the error and its position.</exception>
     /// <exception cref="UnsupportedFormatException">The snapshot has a newer format.</exception>
     public MembershipState ReplaceState(Stream snapshot)
     {

@@ -129,10 +129,10 @@ public interface IAttributeSink
     /// <summary>Receives a flag.</summary>
     void Add(ReadOnlySpan<byte> name, bool value);
 
-    /// <summary>Receives a text.</summary>
+    /// <summary>Receives a string.</summary>
     void Add(ReadOnlySpan<byte> name, string value);
 
-    /// <summary>Receives a list of texts.</summary>
+    /// <summary>Receives a list of strings.</summary>
     void Add(ReadOnlySpan<byte> name, ImmutableArray<string> values);
 
     /// <summary>Receives a list of numbers.</summary>

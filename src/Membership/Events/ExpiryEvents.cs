@@ -74,7 +74,7 @@ public sealed record NodeEphemeralSet(NodeId Node, uint LifetimeS) : Event
     }
 }
 
-/// <summary>The reasons for which a membership or a node ends without a request.</summary>
+/// <summary>The reasons for which a membership or a node is removed without a request.</summary>
 public static class DepartureCause
 {
     /// <summary>It has expired.</summary>

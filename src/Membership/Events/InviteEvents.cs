@@ -26,10 +26,10 @@ public sealed record InviteCreated(NetworkId Network, NodeId Inviter, NodeId Tar
     }
 }
 
-/// <summary>An invite was accepted or refused.</summary>
+/// <summary>An invite was accepted or declined.</summary>
 /// <param name="Node">The invited node.</param>
 /// <param name="Network">The network.</param>
-/// <param name="Accepted">True when the invite was accepted, false when it was refused.</param>
+/// <param name="Accepted">True when the invite was accepted, false when it was declined.</param>
 public sealed record InviteResponded(NodeId Node, NetworkId Network, bool Accepted) : Event
 {
     /// <inheritdoc/>
@@ -52,7 +52,7 @@ public sealed record InviteResponded(NodeId Node, NetworkId Network, bool Accept
     }
 }
 
-/// <summary>An invite was removed before it was answered.</summary>
+/// <summary>An invite was removed before it was accepted or declined.</summary>
 /// <param name="Network">The network.</param>
 /// <param name="Target">The invited node.</param>
 /// <param name="Cause">The reason; see <see cref="InviteRevokeCause"/>.</param>
@@ -102,7 +102,7 @@ public sealed record InviteExpired(NetworkId Network, NodeId Target) : Event
     }
 }
 
-/// <summary>The reasons for removing an invite before it is answered.</summary>
+/// <summary>The reasons for removing an invite before it is accepted or declined.</summary>
 public static class InviteRevokeCause
 {
     /// <summary>A request revoked the invite.</summary>

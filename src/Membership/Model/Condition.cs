@@ -12,7 +12,7 @@ public enum ConditionKind : byte
     /// <summary>The node, network, member or value exists, and has not changed since a revision.</summary>
     Unchanged = 3,
 
-    /// <summary>The leadership of a term has not ended.</summary>
+    /// <summary>The leadership term is still current.</summary>
     Leader = 4,
 }
 

@@ -36,7 +36,7 @@ public enum Role : byte
     Owner = 3,
 }
 
-/// <summary>The texts of <see cref="Role"/>.</summary>
+/// <summary>The string forms of <see cref="Role"/>.</summary>
 public static class RoleText
 {
     /// <summary>Returns <c>owner</c>, <c>admin</c> or <c>member</c>; an empty text for <see cref="Role.None"/>.</summary>

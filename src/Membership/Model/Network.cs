@@ -84,7 +84,7 @@ public enum JoinRule : byte
     Approval = 4,
 }
 
-/// <summary>The texts of <see cref="JoinRule"/>.</summary>
+/// <summary>The string forms of <see cref="JoinRule"/>.</summary>
 public static class JoinRuleText
 {
     /// <summary>Returns <c>open</c>, <c>token</c>, <c>invite</c> or <c>approval</c>.</summary>

@@ -9,7 +9,7 @@ namespace Membership;
 /// The revision at which the mutation was first accepted or rejected. A retry returns the same revision. The revision is 0 when nothing was proposed.
 /// </param>
 /// <param name="Results">
-/// The results. On a rejection all fields are empty, except that the refusal of a guest has its expiry in <see cref="Results.Number"/>. An empty network id
+/// The results. On a rejection all fields are empty, except that the rejection of a guest has its expiry in <see cref="Results.Number"/>. An empty network id
 /// looks like the id of the backbone. Prefer <see cref="Answer"/>, which is null on a rejection.
 /// </param>
 /// <param name="Repeated">True for the stored outcome of an earlier attempt with the same request id.</param>

@@ -26,7 +26,7 @@ public readonly record struct TagPair
     /// <summary>The other side.</summary>
     public string Second { get => field ?? ""; }
 
-    /// <summary>Reads a text such as <c>laptop:server</c>. It does not check the form of the tags.</summary>
+    /// <summary>Reads a string such as <c>laptop:server</c>. It does not check the form of the tags.</summary>
     public static bool TryParse(string? text, out TagPair pair)
     {
         var sides = text?.Split(':') ?? [];
@@ -34,7 +34,7 @@ public readonly record struct TagPair
         return sides.Length == 2;
     }
 
-    /// <summary>Returns a text such as <c>laptop:server</c>.</summary>
+    /// <summary>Returns a string such as <c>laptop:server</c>.</summary>
     public override string ToString() => $"{First}:{Second}";
 }
 

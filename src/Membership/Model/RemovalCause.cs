@@ -1,18 +1,18 @@
 namespace Membership;
 
-/// <summary>The reason why join keys refuse a key pair. Snapshots store the numbers, so a number is never reused.</summary>
+/// <summary>The reason why join keys reject a key pair. Snapshots store the numbers, so a number is never reused.</summary>
 public enum RemovalCause : byte
 {
-    /// <summary>No key refuses the pair.</summary>
+    /// <summary>No key rejects the pair.</summary>
     None = 0,
 
-    /// <summary>The node has left the network and is still registered. The enrolling keys refuse it, so that its next start does not undo this.</summary>
+    /// <summary>The node has left the network and is still registered. The enrolling keys reject it, so that its next start does not undo this.</summary>
     Left = 1,
 
     /// <summary>The imposed expiry of the membership or the fixed expiry of the node has passed, or will pass while the machine is away.</summary>
     Expired = 2,
 
-    /// <summary>Another caller has ended the membership, by <c>kick_member</c> or <c>leave_network</c>.</summary>
+    /// <summary>Another caller removed the member, by <c>kick_member</c> or <c>leave_network</c>.</summary>
     Kicked = 3,
 
     /// <summary>An admin has deregistered the node.</summary>
@@ -21,11 +21,11 @@ public enum RemovalCause : byte
     /// <summary>Another caller has kicked or deregistered the node before state version 12.</summary>
     Removed = 5,
 
-    /// <summary>The member was suspended when it ended. If it is admitted again in any way, it is suspended again.</summary>
+    /// <summary>The member was suspended when its membership was removed. If it is admitted again in any way, it is suspended again.</summary>
     Suspended = 6,
 }
 
-/// <summary>The texts of <see cref="RemovalCause"/>.</summary>
+/// <summary>The string forms of <see cref="RemovalCause"/>.</summary>
 public static class RemovalCauseText
 {
     /// <summary>Returns the name of a cause in lower case, such as <c>kicked</c>; an empty text for no cause.</summary>

@@ -34,7 +34,7 @@ public readonly record struct RequestId(ulong Client, ulong Sequence) : ISpanPar
     /// <summary>True when the id stands for an idempotency key.</summary>
     internal bool IsOfKey => Sequence == KeySequence;
 
-    /// <summary>Returns true for a text of 1 to 256 UTF-8 bytes.</summary>
+    /// <summary>Returns true for a string of 1 to 256 UTF-8 bytes.</summary>
     public static bool IsIdempotencyKey([NotNullWhen(true)] string? text) =>
         text is { Length: > 0 } && NameRules.FitsBytes(text, KeyBytesMax) && NameRules.IsWellFormed(text);
 

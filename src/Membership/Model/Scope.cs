@@ -26,7 +26,7 @@ public readonly record struct Scope(NetworkId? Network, NodeId? Node)
     /// <inheritdoc cref="Of(NetworkId)"/>
     public static implicit operator Scope(NetworkId network) => Of(network);
 
-    /// <summary>Returns a text such as <c>node 5</c>.</summary>
+    /// <summary>Returns a string such as <c>node 5</c>.</summary>
     public override string ToString() => (Network, Node) switch
     {
         (null, null) => "cluster",

@@ -25,7 +25,7 @@ public enum ScopeKinds : byte
     All = Cluster | Node | Network | Member,
 }
 
-/// <summary>The texts of <see cref="ScopeKinds"/>.</summary>
+/// <summary>The string forms of <see cref="ScopeKinds"/>.</summary>
 public static class ScopeKindsText
 {
     private static readonly ImmutableArray<string> Names = ["cluster", "node", "network", "member"];
@@ -34,7 +34,7 @@ public static class ScopeKindsText
     public static ImmutableArray<string> ToTexts(this ScopeKinds kinds) => [.. Names.Where((_, bit) => ((int)kinds >> bit & 1) != 0)];
 
     /// <summary>Parses the names of kinds. Case matters.</summary>
-    /// <returns>False when a text is not such a name.</returns>
+    /// <returns>False when a string is not such a name.</returns>
     public static bool TryParse(ImmutableArray<string> texts, out ScopeKinds kinds)
     {
         kinds = (ScopeKinds)Names.Select((name, bit) => texts.Contains(name) ? 1 << bit : 0).Sum();

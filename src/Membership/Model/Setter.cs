@@ -10,7 +10,7 @@ public readonly record struct Setter(SetterKind Kind, NodeId Node = default)
     /// <summary>True when a join key has given the setting, or nobody has set it.</summary>
     internal bool YieldsToKey => Kind is SetterKind.Nobody or SetterKind.JoinKey;
 
-    /// <summary>Returns <c>admin</c>, <c>network_token</c>, <c>join_key</c>, <c>nobody</c>, <c>unknown</c>, or a text such as <c>node:7</c>.</summary>
+    /// <summary>Returns <c>admin</c>, <c>network_token</c>, <c>join_key</c>, <c>nobody</c>, <c>unknown</c>, or a string such as <c>node:7</c>.</summary>
     public override string ToString() => Kind switch
     {
         SetterKind.Nobody => "nobody",
@@ -21,7 +21,7 @@ public readonly record struct Setter(SetterKind Kind, NodeId Node = default)
         _ => "unknown",
     };
 
-    /// <summary>Reads the text of <see cref="ToString"/>. Other texts give <see cref="SetterKind.Unknown"/>, as later releases may add kinds.</summary>
+    /// <summary>Reads the text of <see cref="ToString"/>. Other strings give <see cref="SetterKind.Unknown"/>, as later releases may add kinds.</summary>
     public static Setter FromText(string? text) => text switch
     {
         "nobody" => new(SetterKind.Nobody),

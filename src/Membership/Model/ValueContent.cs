@@ -23,7 +23,7 @@ public readonly record struct ValueContent(ValueKind Kind, ReadOnlyMemory<byte> 
 {
     private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
-    /// <summary>Returns a text.</summary>
+    /// <summary>Returns text content.</summary>
     /// <exception cref="ArgumentException">The text has a lone surrogate.</exception>
     public static ValueContent FromText(string text) => new(ValueKind.Text, Strict.GetBytes(text));
 
@@ -61,7 +61,7 @@ public readonly record struct ValueContent(ValueKind Kind, ReadOnlyMemory<byte> 
     }
 }
 
-/// <summary>A value of the application. It ends with its scope.</summary>
+/// <summary>A value of the application. It is deleted with its scope.</summary>
 /// <param name="Scope">The node, network, member or cluster to which the value belongs.</param>
 /// <param name="Name">The name, which is unique within the scope.</param>
 /// <param name="Content">The content.</param>

@@ -48,7 +48,7 @@ public enum ValueAccess : byte
     Peers = 3,
 }
 
-/// <summary>The texts of <see cref="ValueAccess"/>.</summary>
+/// <summary>The string forms of <see cref="ValueAccess"/>.</summary>
 public static class ValueAccessText
 {
     /// <summary>Returns <c>admins</c>, <c>holder</c>, <c>viewers</c> or <c>peers</c>.</summary>

@@ -3,12 +3,12 @@ using Membership.Audit;
 
 namespace Membership.Queries;
 
-/// <summary>A network in the answer of a query. It never contains a token or a verifier.</summary>
+/// <summary>A network in a query result. It never contains a token or a verifier.</summary>
 /// <param name="Id">The network; 0 for the backbone.</param>
 /// <param name="Name">The name.</param>
 /// <param name="JoinRule">The join rule.</param>
 /// <param name="Enterprise">The enterprise flag.</param>
-/// <param name="CreatedAt">The time of creation, in Unix ms. For the backbone, this is the time when the cluster was founded.</param>
+/// <param name="CreatedAt">The time of creation, in Unix ms. For the backbone, this is the time when the cluster was bootstrapped.</param>
 /// <param name="Members">
 /// The number of members. For the backbone it is null, unless the requester is an admin or the access is <see cref="DirectoryAccess.Open"/>.
 /// </param>
@@ -36,7 +36,7 @@ public sealed record NetworkAnswer(
     public PeerRules PeerRules { get; init; } = PeerRules.Everybody;
 }
 
-/// <summary>A member in the answer of a query.</summary>
+/// <summary>A member in a query result.</summary>
 /// <param name="Address">The address, which contains the network and the node.</param>
 /// <param name="Role">The role; <see cref="Role.None"/> on the backbone.</param>
 /// <param name="Tags">The tags of the member.</param>
@@ -72,7 +72,7 @@ public sealed record MemberAnswer(NodeAddress Address, Role Role, ImmutableArray
     public bool IsNodeSuspended { get; init; }
 }
 
-/// <summary>Selects nodes from the list of all nodes. The answer to such a query also contains the keys and external ids of the nodes.</summary>
+/// <summary>Selects nodes from the list of all nodes. The result of such a query also contains the keys and external ids of the nodes.</summary>
 /// <param name="PublicKey">Selects the node that has or had this key; null for any key.</param>
 /// <param name="ExternalId">Selects the nodes with this external id, by default ignoring the case of ASCII letters; null for any external id.</param>
 public sealed record NodeSelection(PublicKey? PublicKey = null, string? ExternalId = null)
@@ -84,7 +84,7 @@ public sealed record NodeSelection(PublicKey? PublicKey = null, string? External
         ExternalId is null || externalId == ExternalId || (!Exact && ExternalIdFolding.Fold(externalId) == ExternalIdFolding.Fold(ExternalId));
 }
 
-/// <summary>A node in the answer of a query.</summary>
+/// <summary>A node in a query result.</summary>
 /// <param name="Id">The node.</param>
 /// <param name="PublicKey">The current key.</param>
 /// <param name="KeyVersion">The version of the key.</param>
@@ -134,13 +134,13 @@ public sealed record RoleAnswer(NetworkId Network, NodeId Target, Role Role)
 /// <param name="Tags">The tags; empty for a node that is not a member.</param>
 public sealed record TagsAnswer(NodeId Node, ImmutableArray<string> Tags);
 
-/// <summary>An unanswered invite in an inbox.</summary>
+/// <summary>A pending invite in an inbox.</summary>
 /// <param name="Network">The network to which the node is invited.</param>
 /// <param name="Inviter">The node that sent the invite.</param>
 /// <param name="CreatedAt">The time when the invite was created, in Unix ms.</param>
 public sealed record InboxAnswer(NetworkId Network, NodeId Inviter, long CreatedAt);
 
-/// <summary>An unanswered invite of a network.</summary>
+/// <summary>A pending invite of a network.</summary>
 /// <param name="Target">The invited node.</param>
 /// <param name="Inviter">The node that sent the invite.</param>
 /// <param name="CreatedAt">The time when the invite was created, in Unix ms.</param>
@@ -198,10 +198,10 @@ internal struct PageBuilder<TItem, TCursor>(int? limit)
     public readonly Page<TItem, TCursor> Build() => new(_items.DrainToImmutable(), _cut ? _last : null);
 }
 
-/// <summary>The answer of a query, or the reason for its rejection.</summary>
-/// <typeparam name="T">The type of the answer.</typeparam>
+/// <summary>The result of a query, or the reason for its rejection.</summary>
+/// <typeparam name="T">The type of the result.</typeparam>
 /// <param name="Code"><see cref="Code.Ok"/>, or the reason for the rejection.</param>
-/// <param name="Answer">The answer; null on a rejection unless the query documents a value.</param>
+/// <param name="Answer">The result; null on a rejection unless the query documents a value.</param>
 public readonly record struct QueryResult<T>(Code Code, T? Answer)
     where T : class
 {

@@ -42,7 +42,7 @@ public sealed partial class Viewer
     /// <param name="after">The number of the last record on the previous page.</param>
     /// <returns>
     /// The records. The method rejects the backbone and node 0, which have no records. <see cref="Code.AuditTruncated"/> means that some of the requested
-    /// records are no longer stored. The answer then contains the oldest revision whose records are all stored.
+    /// records are no longer stored. The result then contains the oldest revision whose records are all stored.
     /// </returns>
     public QueryResult<AuditAnswer> GetAudit(AuditFilter filter, int? limit = null, ulong? after = null)
     {

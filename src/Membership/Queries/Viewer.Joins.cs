@@ -3,7 +3,7 @@ using Membership.State;
 
 namespace Membership.Queries;
 
-/// <summary>A join key in the answer of a query. It contains neither the secret nor its verifier.</summary>
+/// <summary>A join key in a query result. It contains neither the secret nor its verifier.</summary>
 /// <param name="Id">The id of the key.</param>
 /// <param name="Label">The label.</param>
 /// <param name="Creator">The member that created the key; null when a token did.</param>
@@ -34,7 +34,7 @@ public sealed record JoinRequestAnswer(NetworkId Network, NodeId Node, long Crea
 /// <param name="Node">The node that had the pair; null when a record from before state version 12 does not show it.</param>
 /// <param name="Cause">The reason.</param>
 /// <param name="RemovedAt">The time of the departure, in Unix ms; null for a record from before state version 12.</param>
-/// <param name="KeyIds">The live join keys that refuse the pair, now or from <see cref="RefusedFrom"/> on.</param>
+/// <param name="KeyIds">The live join keys that reject the pair, now or from <see cref="RefusedFrom"/> on.</param>
 public sealed record RemovalAnswer(PublicKey PublicKey, NodeId? Node, RemovalCause Cause, long? RemovedAt, ImmutableArray<uint> KeyIds)
 {
     /// <summary>The expiry that the machine had, in Unix ms, if it has not passed; otherwise null. A machine that returns before this time keeps it.</summary>

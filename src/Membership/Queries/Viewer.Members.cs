@@ -147,7 +147,7 @@ public sealed partial class Viewer
     }
 
     /// <summary><c>list_nodes</c> for the backbone: returns all nodes ordered by id. Requires an admin.</summary>
-    /// <param name="selection">Selects nodes. Null selects all nodes, and the answer then contains no keys and no external ids.</param>
+    /// <param name="selection">Selects nodes. Null selects all nodes, and the result then contains no keys and no external ids.</param>
     /// <param name="limit">The maximum number of items; null for all.</param>
     /// <param name="after">The position at the end of the previous page.</param>
     /// <remarks>A selection by key or by external id uses an index. Only a selection of the empty external id reads all nodes.</remarks>

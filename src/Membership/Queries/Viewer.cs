@@ -16,10 +16,10 @@ public enum DirectoryAccess
 }
 
 /// <summary>
-/// Answers the queries of reference/queries.md for one requester and one state. For an object that the requester cannot see, the answer is
+/// Runs the queries of reference/queries.md for one requester and one state. For an object that the requester cannot see, the result is
 /// the same as for an object that does not exist.
 /// </summary>
-/// <remarks>The state is immutable, so any thread can use a viewer, and all its answers have the same revision.</remarks>
+/// <remarks>The state is immutable, so any thread can use a viewer, and all its results have the same revision.</remarks>
 public sealed partial class Viewer
 {
     private readonly MembershipState _state;
@@ -42,7 +42,7 @@ public sealed partial class Viewer
     /// <param name="clockMs">The current time, in Unix ms.</param>
     public Viewer At(long clockMs) => _state.AsOf(clockMs) is var later && later != _state ? new(later, _requester, _access) : this;
 
-    /// <summary>The revision of the state, which applies to every answer.</summary>
+    /// <summary>The revision of the state, which applies to every result.</summary>
     public ulong Revision => _state.Revision;
 
     /// <summary>Returns true when the viewer can currently see this network. The backbone is visible to every viewer.</summary>
@@ -78,7 +78,7 @@ public sealed partial class Viewer
         return visible.Any(applied => applied.OnBehalfOf is not null || HidesKeyOf(applied)) ? [.. visible.Select(Redact)] : visible;
     }
 
-    /// <summary>Returns false when <see cref="MaySee(AppliedEvent)"/> cannot know the answer, because the event lacks the audience of a deleted network.</summary>
+    /// <summary>Returns false when <see cref="MaySee(AppliedEvent)"/> cannot decide, because the event lacks the audience of a deleted network.</summary>
     public bool CanJudge(AppliedEvent applied) => IsAdmin || _access == DirectoryAccess.Open || applied is not { Event: NetworkDeleted { Audience: null } };
 
     private bool IsAdmin => _requester is { IsAdmin: true };

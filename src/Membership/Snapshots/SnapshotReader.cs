@@ -13,7 +13,7 @@ public static class SnapshotReader
     /// <summary>Reads a complete snapshot.</summary>
     /// <param name="input">A stream at the first byte of the snapshot. It must end with the snapshot.</param>
     /// <param name="limits">The limits; null for <see cref="Limits.Production"/>.</param>
-    /// <exception cref="SnapshotFormatException">The snapshot is invalid. The message names the fault and its position.</exception>
+    /// <exception cref="SnapshotFormatException">The snapshot is invalid. The message names the error and its position.</exception>
     /// <exception cref="UnsupportedFormatException">The snapshot or its state has a newer format.</exception>
     public static MembershipState Read(Stream input, Limits? limits = null) => Read(input, limits, isStrict: true);
 
@@ -45,7 +45,7 @@ public static class SnapshotReader
     }
 
     /// <summary>Reads and verifies only the header.</summary>
-    /// <exception cref="SnapshotFormatException">The header is invalid. The message names the fault and its position.</exception>
+    /// <exception cref="SnapshotFormatException">The header is invalid. The message names the error and its position.</exception>
     /// <exception cref="UnsupportedFormatException">The snapshot or its state has a newer format.</exception>
     public static SnapshotHeader ReadHeader(Stream input)
     {
@@ -97,10 +97,10 @@ public static class SnapshotReader
 public sealed class SnapshotFormatException : Exception
 {
     /// <summary>Creates the exception.</summary>
-    /// <param name="problem">The fault.</param>
+    /// <param name="problem">The error.</param>
     /// <param name="offset">The offset of the damaged part.</param>
     public SnapshotFormatException(string problem, long offset)
-        : base($"Snapshot refused: {problem} (at byte {offset}).") => Offset = offset;
+        : base($"Snapshot rejected: {problem} (at byte {offset}).") => Offset = offset;
 
     /// <summary>The offset of the damaged part.</summary>
     public long Offset { get; }

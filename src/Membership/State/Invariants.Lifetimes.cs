@@ -8,12 +8,12 @@ public static partial class Invariants
         {
             foreach (var (node, end) in _t.Ends.Nodes)
             {
-                Require(_t.Nodes.ContainsKey(node), $"I14: an end belongs to node {node}, which is not registered");
+                Require(_t.Nodes.ContainsKey(node), $"I14: an expiry belongs to node {node}, which is not registered");
                 Require(end.LifetimeS == 0 == (end.Renewed == ExpiryTables.Never), $"I14: node {node} has a lifetime without a renewal, or the reverse");
             }
 
             foreach (var ((node, network), _) in _t.Ends.Members)
-                Require(_t.Members.Contains(network, node), $"I14: an end belongs to node {node}, which is not a member of network {network}");
+                Require(_t.Members.Contains(network, node), $"I14: an expiry belongs to node {node}, which is not a member of network {network}");
             foreach (var ((node, network), _) in _t.Suspensions)
             {
                 var isHeld = network.IsBackbone ? _t.Nodes.ContainsKey(node) : _t.Members.Contains(network, node);
@@ -60,13 +60,13 @@ public static partial class Invariants
 
         private void CheckDerivedLifetimes(in Tables rebuilt)
         {
-            RequireSame(_t.Ends.NodesByEnd, rebuilt.Ends.NodesByEnd, "nodes by their end");
-            RequireSame(_t.Ends.MembersByEnd, rebuilt.Ends.MembersByEnd, "members by their end");
-            RequireSame(_t.Ends.MembersByNetwork, rebuilt.Ends.MembersByNetwork, "members by network and end");
+            RequireSame(_t.Ends.NodesByEnd, rebuilt.Ends.NodesByEnd, "nodes by expiry");
+            RequireSame(_t.Ends.MembersByEnd, rebuilt.Ends.MembersByEnd, "members by expiry");
+            RequireSame(_t.Ends.MembersByNetwork, rebuilt.Ends.MembersByNetwork, "members by network and expiry");
             RequireSame(_t.Ends.Deferred, rebuilt.Ends.Deferred, "deferred leases");
             RequireSame(_t.Ends.LeasedByNetwork, rebuilt.Ends.LeasedByNetwork, "members with deferred leases");
             Require(_t.Ends.LeasedMembers == rebuilt.Ends.LeasedMembers, "I9: the number of members with deferred leases does not match the records");
-            RequireSame(_t.Joins.KeysByEnd, rebuilt.Joins.KeysByEnd, "join keys by their end");
+            RequireSame(_t.Joins.KeysByEnd, rebuilt.Joins.KeysByEnd, "join keys by expiry");
             RequireSame(_t.Joins.RemovalsByAge, rebuilt.Joins.RemovalsByAge, "removals by age");
             RequireSame(_t.Joins.KeptExpiriesByEnd, rebuilt.Joins.KeptExpiriesByEnd, "kept expiries by date");
             RequireSame(_t.Joins.SuspendedPairs, rebuilt.Joins.SuspendedPairs, "suspended key pairs");

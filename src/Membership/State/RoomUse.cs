@@ -1,11 +1,11 @@
 namespace Membership.State;
 
-/// <summary>The use of a limit that all callers of a group share. When this room is full, the state refuses callers that have taken none of it.</summary>
+/// <summary>The use of a limit that all callers of a group share. When this quota is full, the state rejects callers that have taken none of it.</summary>
 /// <param name="Name">
-/// The room: <c>caller_outcomes</c>, <c>admin_outcomes</c>, <c>new_node_outcomes</c>, <c>sessions</c>, <c>values</c>, <c>declarations</c>, <c>nodes</c> or
+/// The quota: <c>caller_outcomes</c>, <c>admin_outcomes</c>, <c>new_node_outcomes</c>, <c>sessions</c>, <c>values</c>, <c>declarations</c>, <c>nodes</c> or
 /// <c>networks</c>.
 /// </param>
-/// <param name="Percent">The used part of the room. It can exceed 100.</param>
+/// <param name="Percent">The percentage of the quota in use. It can exceed 100.</param>
 public readonly record struct RoomUse(string Name, int Percent)
 {
     internal const string OfCallers = "caller_outcomes";

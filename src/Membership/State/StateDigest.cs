@@ -48,7 +48,7 @@ public readonly record struct StateSummary(
     public int MembersOfDeleted { get; init; }
 
     /// <summary>
-    /// The time until the next node, membership or join key ends, in ms. It is 0 while expired ones wait for the sweep, and null when nothing has an end.
+    /// The time until the next node, membership or join key expires, in ms. It is 0 while expired ones wait for the sweep, and null when nothing has an expiry.
     /// </summary>
     public long? TimeToNextEnd { get; init; }
 
@@ -62,7 +62,7 @@ public readonly record struct StateSummary(
     /// <summary>The size of the sessions, outcomes and idempotency keys.</summary>
     public long OutcomeBytes { get; init; }
 
-    /// <summary>The shared room of which the greatest part is in use.</summary>
+    /// <summary>The shared quota with the highest utilization.</summary>
     public RoomUse FullestRoom { get; init; }
 
     /// <summary>The limits of <see cref="Bytes"/>.</summary>
@@ -93,7 +93,7 @@ public readonly record struct StateSummary(
 /// <param name="Networks">Networks without the backbone.</param>
 /// <param name="Nodes">Registered nodes.</param>
 /// <param name="Members">Memberships in all networks except the backbone.</param>
-/// <param name="Invites">Unanswered invites.</param>
+/// <param name="Invites">Pending invites.</param>
 /// <param name="Sessions">Sessions of clients.</param>
 public readonly record struct StateCounts(int Networks, int Nodes, int Members, int Invites, int Sessions)
 {

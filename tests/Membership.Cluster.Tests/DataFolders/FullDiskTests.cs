@@ -115,7 +115,7 @@ public sealed class FullDiskTests(ITestOutputHelper output)
         var registered = 0;
         await RegisterUntilAsync(() => replica.Engine.Scheduler.SpaceProblem is not null);
         var health = await replica.CheckReadyAsync();
-        Assert.Contains("snapshots_have_room: There is no room for a snapshot (No space left on device", health.Description, StringComparison.Ordinal);
+        Assert.Contains("snapshots_have_room: There is no disk space for a snapshot (No space left on device", health.Description, StringComparison.Ordinal);
         Assert.Null(replica.Status.Fault);
 
         disk.Free();

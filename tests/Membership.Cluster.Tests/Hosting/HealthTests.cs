@@ -157,7 +157,7 @@ public sealed class HealthTests(ITestOutputHelper output)
         var report = await services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
         Assert.All(report.Entries.Values, entry => Assert.Equal(HealthStatus.Unhealthy, entry.Status));
         Assert.All(
-            report.Entries.Values, entry => Assert.Equal("disk_full: There is no room. Make room, then start it again.", entry.Data["not_stopped"]));
+            report.Entries.Values, entry => Assert.Equal("disk_full: There is no room. Free some disk space, then start it again.", entry.Data["not_stopped"]));
     }
 
     [Fact]

@@ -44,7 +44,7 @@ public sealed class StuckSubscriberTests(ITestOutputHelper output)
 
             await group.Replicas.KillAsync(id);
             await time.RunUntilAsync(() => group.Replicas.Log.Events.Any(logged => logged.Id == 213), step, "the warning about the leadership");
-            Assert.Contains("after its leadership", (await group.HealthOfAsync(id)).Description, StringComparison.Ordinal);
+            Assert.Contains("after leadership was lost", (await group.HealthOfAsync(id)).Description, StringComparison.Ordinal);
         }
         finally
         {

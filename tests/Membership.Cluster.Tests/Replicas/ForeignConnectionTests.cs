@@ -44,7 +44,7 @@ public sealed class ForeignConnectionTests(ITestOutputHelper output)
         await using var replica = new MembershipReplica(options, stranger.Log.For("beta r1"));
         await replica.StartAsync();
         await Wait.UntilAsync(
-            () => group.Log.Lines.Count(line => line.Contains("refused", StringComparison.Ordinal) && line.Contains("beta/r1", StringComparison.Ordinal)) >= 2,
+            () => group.Log.Lines.Count(line => line.Contains("rejected", StringComparison.Ordinal) && line.Contains("beta/r1", StringComparison.Ordinal)) >= 2,
             "refusals in the log");
 
         // The port for peers refuses it, too. Both ends log the reason with an event id.

@@ -157,7 +157,7 @@ public sealed class SnapshotDamageTests : IDisposable
         using var store = Open();
         var load = store.LoadNewest();
         Assert.Equal(older, load.Snapshot?.File);
-        Assert.Contains("Snapshot refused", Assert.Single(load.Faults).Reason, StringComparison.Ordinal);
+        Assert.Contains("Snapshot rejected", Assert.Single(load.Faults).Reason, StringComparison.Ordinal);
     }
 
     [Fact]

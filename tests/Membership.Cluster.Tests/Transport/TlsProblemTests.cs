@@ -43,7 +43,7 @@ public sealed class TlsProblemTests : IDisposable
         var trusted = authority is "old" ? authority : "ours";
         var (client, server) = await TryAsync(Load("ours", "r1", trusted), authority is null ? null : Load(authority, "r2", trusted: "ours"));
         Assert.Contains(problem, server, StringComparison.Ordinal);
-        if (authority is not null) Assert.Contains("refuses this replica's certificate", client, StringComparison.Ordinal);
+        if (authority is not null) Assert.Contains("rejects this replica's certificate", client, StringComparison.Ordinal);
     }
 
     [Fact]

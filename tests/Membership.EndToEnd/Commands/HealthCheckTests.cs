@@ -95,8 +95,10 @@ public sealed class HealthCheckTests
     [InlineData(0, 0, "")]
     [InlineData(-30, 30, "")]
     [InlineData(-600, 0, "clock a 0.00:10:00 behind this machine's clock, correct the wrong clock by NTP")]
-    [InlineData(0, 7200, "cluster_time cluster 0.02:00:00 ahead of the replicas' clocks, so signed changes are refused: 'membership cluster correct-time' sets it back")]
-    [InlineData(0, -600, "cluster_time cluster 0.00:10:00 behind the replicas' clocks, so signed changes are refused: 'membership cluster transfer-leader' corrects it")]
+    [InlineData(0, 7200,
+        "cluster_time cluster 0.02:00:00 ahead of the replicas' clocks, so signed writes are rejected: 'membership cluster correct-time' sets it back")]
+    [InlineData(0, -600,
+        "cluster_time cluster 0.00:10:00 behind the replicas' clocks, so signed writes are rejected: 'membership cluster transfer-leader' corrects it")]
     public void Wrong_clocks_are_reported_with_the_remedy(int clock, int clusterTime, string problem)
     {
         var status = Status("a", leader: "a") with

@@ -21,7 +21,7 @@ public sealed class NoAnswerTests
         var run = await Tool.RunUntilLimitAsync(
             [.. words.Split(' '), "--endpoints", $"{first},{second}"], run => run.Error.Contains($"at {first}, {second}", StringComparison.Ordinal));
         run.Failed(ExitCode.Unavailable, "unavailable");
-        Assert.Contains($"no replica answers at {first}, {second}", run.Error, StringComparison.Ordinal);
+        Assert.Contains($"no replica responds at {first}, {second}", run.Error, StringComparison.Ordinal);
         Assert.Empty(run.Output);
     }
 

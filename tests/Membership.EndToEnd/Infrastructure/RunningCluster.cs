@@ -49,7 +49,7 @@ public class RunningCluster : IAsyncLifetime
     {
         foreach (var id in Replicas.Ids) Start(id, "--bootstrap");
         await Replicas.AgreeAsync();
-        foreach (var id in Replicas.Ids) await Replicas.LoggedAsync(id, "The page is at");
+        foreach (var id in Replicas.Ids) await Replicas.LoggedAsync(id, "The dashboard is at");
     }
 
     public async Task DisposeAsync()

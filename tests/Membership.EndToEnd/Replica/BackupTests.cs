@@ -105,7 +105,7 @@ public sealed class BackupTests
         await replicas.AgreeAsync();
 
         await LoseAsync("a", "b", "c");
-        await replicas.LoggedAsync("a", "No empty cluster 'ops' is founded beside its backup");
+        await replicas.LoggedAsync("a", "Cannot bootstrap an empty cluster 'ops' because it has the backup");
         await replicas.LoggedAsync("b", "report an empty data folder: a.");
         await replicas.LoggedAsync("c", "report an empty data folder: a.");
 

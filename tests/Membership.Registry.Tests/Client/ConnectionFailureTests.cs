@@ -110,7 +110,7 @@ public sealed class ConnectionFailureTests : IDisposable
         var clock = new AttemptClock(attempts: 1);
         await using var client = clock.Connect(OptionsOf(EndPointOf(closed), tls: null));
         var thrown = Assert.Throws<MembershipRequestException>((await clock.RunOutAsync(client.GetStatusAsync())).Require);
-        Assert.Equal($"The request ended with unavailable: nothing listens at {closed.EndPoint}. {Code.Unavailable.Row().Remedy}", thrown.Message);
+        Assert.Equal($"The request failed with unavailable: nothing listens at {closed.EndPoint}. {Code.Unavailable.Row().Remedy}", thrown.Message);
         Assert.Equal(ConnectionFault.Refused, Assert.Single(thrown.Failures).Fault);
     }
 

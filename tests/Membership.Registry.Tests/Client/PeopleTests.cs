@@ -99,7 +99,7 @@ public sealed class PeopleTests(SharedReplica shared)
         foreach (var code in Enum.GetValues<Code>().Where(code => code != Code.Ok))
         {
             var message = Assert.Throws<MembershipRequestException>(() => ClientOutcome.Rejected<int>(code).Require()).Message;
-            Assert.Matches($@"^The request ended with {code.ToName()}\. .+: .+\.$", message);
+            Assert.Matches($@"^The request failed with {code.ToName()}\. .+: .+\.$", message);
             Assert.DoesNotContain(CodeTable.Row(null).Remedy, message, StringComparison.Ordinal);
         }
     }

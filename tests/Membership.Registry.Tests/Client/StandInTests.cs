@@ -20,7 +20,7 @@ public sealed class StandInTests(SharedReplica shared)
         foreach (var (method, arguments) in calls.SelectMany(WithForeignStandIn))
         {
             dynamic outcome = await (dynamic)method.Invoke(at.Admin, arguments)!;
-            Assert.True($"{outcome}".Contains("stand-in", StringComparison.Ordinal), $"{method}: {outcome}");
+            Assert.True($"{outcome}".Contains("placeholder id", StringComparison.Ordinal), $"{method}: {outcome}");
             tried++;
         }
 
@@ -40,7 +40,7 @@ public sealed class StandInTests(SharedReplica shared)
             method.Invoke(second, arguments);
 
             var rejected = Assert.IsType<Rejected<TransactionResult>>(await at.Admin.RunTransactionAsync(second));
-            Assert.True(rejected is { Code: Code.InvalidArgument, Step: 2, Detail: { } why } && why.Contains("stand-in"), $"{method}: {rejected}");
+            Assert.True(rejected is { Code: Code.InvalidArgument, Step: 2, Detail: { } why } && why.Contains("placeholder id"), $"{method}: {rejected}");
             tried++;
         }
 

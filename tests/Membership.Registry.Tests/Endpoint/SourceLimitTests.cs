@@ -121,7 +121,7 @@ public sealed class SourceLimitTests(SharedReplica shared)
         Ok(await guesser.AskAsync(Sign(node, _client.Payload(node, "list_networks"))));
         string Join() => Sign(node, _client.Payload(node, "join_network", ("node_id", node.Id), ("network_id", network), ("token", "wrong")));
         Refused(Code.JoinTokenInvalid, await guesser.AskAsync(Join()));
-        Assert.Contains("Refused the credential of join_network", shared.Host.Log.Text, StringComparison.Ordinal);
+        Assert.Contains("Rejected the credential of join_network", shared.Host.Log.Text, StringComparison.Ordinal);
 
         // An address can fail ten times in a row, and after that once a second.
         for (var i = 0; i < 10; i++) await guesser.AskAsync(Join());

@@ -105,7 +105,7 @@ public sealed class TlsTests : IDisposable
         await old.SendAsync(new byte[] { 0x16, 3, 1, 0, 6, 1, 0, 0, 2, 3, 1 });
         await old.DrainAsync();
         await Wait.UntilAsync(() => FailuresIn(log).Length >= 2, "two lines in the log");
-        Assert.Equal("Information: No TLS with the client at 127.0.0.1: it does not speak TLS, which this endpoint demands.", FailuresIn(log)[0]);
+        Assert.Equal("Information: TLS failed for the client at 127.0.0.1: it does not speak TLS, which this endpoint demands.", FailuresIn(log)[0]);
         Assert.Equal(2, FailuresIn(log).Length);
     }
 
@@ -119,11 +119,11 @@ public sealed class TlsTests : IDisposable
         await tcp.ConnectAsync(server.EndPoint);
         await Assert.ThrowsAnyAsync<Exception>(() => HandshakeAsync(tcp, NewestVersion));
         await Wait.UntilAsync(() => FailuresIn(log).Length > 0, "a line in the log");
-        Assert.Equal(["Information: No TLS with the client at 127.0.0.1: it speaks TLS, and this endpoint has no certificate."], FailuresIn(log));
+        Assert.Equal(["Information: TLS failed for the client at 127.0.0.1: it speaks TLS, and this endpoint has no certificate."], FailuresIn(log));
     }
 
     private static string[] FailuresIn(LogLines log) =>
-        [.. log.Text.Split('\n').Where(line => line.Contains("No TLS with", StringComparison.Ordinal)).Select(line => line.Trim())];
+        [.. log.Text.Split('\n').Where(line => line.Contains("TLS failed for", StringComparison.Ordinal)).Select(line => line.Trim())];
 
     // The server reads the file again only if its time has changed and is at least a second old.
     private string Save(TestChain chain)

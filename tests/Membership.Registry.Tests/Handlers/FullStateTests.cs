@@ -30,6 +30,6 @@ public sealed class FullStateTests
     public void A_voter_that_does_not_answer_keeps_the_limit_down()
     {
         var warning = StateWarnings.OfSize(100, 100, [new("a", 200, IsSilent: false), new("b", null, IsSilent: true), new("c", 100, IsSilent: false)]);
-        Assert.Contains("of the voters b (no answer), c,", warning, StringComparison.Ordinal);
+        Assert.Contains("of the voters b (no response), c,", warning, StringComparison.Ordinal);
     }
 }

@@ -35,7 +35,7 @@ public sealed class SecretsTests
         await host.Replica.StopAsync();
 
         Assert.Contains("network.join_rule_changed", answers.ToString(), StringComparison.Ordinal);
-        Assert.Contains("Refused the credential", host.Log.Text, StringComparison.Ordinal);
+        Assert.Contains("Rejected the credential", host.Log.Text, StringComparison.Ordinal);
         foreach (var token in Tokens)
         {
             Assert.DoesNotContain(token, answers.ToString(), StringComparison.Ordinal);

@@ -28,7 +28,7 @@ public sealed class DevelopmentTests : IDisposable
         Assert.False(Directory.Exists(Path.GetDirectoryName(folder)));
         Assert.Empty(_root.EnumerateFileSystemInfos());
         Assert.Contains(_log.All, line => line.StartsWith("Warning This replica is for development", StringComparison.Ordinal));
-        Assert.Contains(_log.All, line => line.StartsWith("Information Founding the new cluster dev", StringComparison.Ordinal));
+        Assert.Contains(_log.All, line => line.StartsWith("Information Bootstrapping the new cluster dev", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -42,7 +42,7 @@ public sealed class DevelopmentTests : IDisposable
         }
 
         Assert.Equal("/.gitignore\n/data/\n/secret\n", await File.ReadAllTextAsync(Path.Combine(_root.FullName, "kept", ".gitignore")));
-        Assert.Single(_log.All, line => line.Contains("Founding the new cluster", StringComparison.Ordinal));
+        Assert.Single(_log.All, line => line.Contains("Bootstrapping the new cluster", StringComparison.Ordinal));
     }
 
     [Theory]

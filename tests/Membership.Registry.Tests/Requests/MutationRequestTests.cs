@@ -204,7 +204,7 @@ public sealed class MutationRequestTests : IDisposable
     {
         var fault = Wire.Refuse(CommandTable.Request("set_peer_rules", ("pairs", $"[{string.Join(',', Enumerable.Repeat($"\"{pair}\"", count))}]")));
 
-        Assert.Equal((Code.InvalidArgument, "pairs", "must be at most 256 texts such as laptop:server"), (fault.Code, fault.Field, fault.Problem));
+        Assert.Equal((Code.InvalidArgument, "pairs", "must be at most 256 strings such as laptop:server"), (fault.Code, fault.Field, fault.Problem));
     }
 
     [Theory]

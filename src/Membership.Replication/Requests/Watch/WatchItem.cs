@@ -16,7 +16,7 @@ public abstract record WatchItem
     /// <summary>The revision from which to continue after an interruption, on any replica. Everything before it was delivered.</summary>
     /// <remarks>
     /// Several events may share a revision. If a watch is interrupted between them, this value is still that revision. So a watch that continues from there
-    /// repeats the events of that revision. On the items of the present state, this value is the first revision whose events are gone. So a watch that is
+    /// redelivers the events of that revision. On the items of the current state, this value is the first revision whose events are gone. So a watch that is
     /// interrupted before <see cref="PresentComplete"/> receives the whole present state again.
     /// </remarks>
     public required ulong NextRevision { get; init; }

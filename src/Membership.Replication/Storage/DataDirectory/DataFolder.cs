@@ -202,7 +202,7 @@ internal sealed class DataFolder : IDisposable
     {
         if (!Directory.Exists(_layout.UnfinishedPath)) return;
         throw new DataFolderException(
-            DataFolderProblem.Unfinished, Path, "a restore or a recovery into it was interrupted. Repeat the same command.");
+            DataFolderProblem.Unfinished, Path, "a restore or a recovery into it was interrupted. Run the same command again.");
     }
 
     private void CheckEmpty()

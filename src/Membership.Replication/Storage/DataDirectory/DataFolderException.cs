@@ -3,7 +3,7 @@ using Membership.Replication.Telemetry;
 namespace Membership.Replication;
 
 /// <summary>
-/// A replica refuses to start on its data folder. Nothing was changed. The message says what to correct. <see cref="ReplicaExitCode"/> tells whether a restart
+/// A replica cannot start on its data folder. Nothing was changed. The message says what to correct. <see cref="ReplicaExitCode"/> tells whether a restart
 /// can help without a correction.
 /// </summary>
 public sealed class DataFolderException : Exception
@@ -62,7 +62,7 @@ public sealed class DataFolderException : Exception
     };
 }
 
-/// <summary>Why a replica refuses a data folder.</summary>
+/// <summary>Why a replica rejects a data folder.</summary>
 public enum DataFolderProblem
 {
     /// <summary><c>folder_other_cluster</c>: the folder belongs to a replica of another cluster.</summary>
@@ -89,7 +89,7 @@ public enum DataFolderProblem
     /// <summary><c>folder_removed</c>: the cluster has removed the replica.</summary>
     Removed,
 
-    /// <summary><c>folder_unfinished</c>: a restore or a recovery into the folder was interrupted. Repeat the same command to finish it.</summary>
+    /// <summary><c>folder_unfinished</c>: a restore or a recovery into the folder was interrupted. Run the same command again to finish it.</summary>
     Unfinished,
 
     /// <summary><c>folder_unusable</c>: the folder cannot be read or written, because of its permissions or a read-only file system.</summary>

@@ -17,7 +17,7 @@ internal static class PeerFormat
         }
         catch (Exception e) when (IsMalformed(e))
         {
-            throw new InvalidDataException($"{what} refused: {e.Message}", e);
+            throw new InvalidDataException($"{what} rejected: {e.Message}", e);
         }
     }
 

@@ -48,7 +48,7 @@ internal sealed record SnapshotPointer(long Index, long Term, long Length, Snaps
     /// <exception cref="UnsupportedFormatException">A newer version of the library wrote the pointer.</exception>
     public static SnapshotPointer Decode(in ReadOnlySequence<byte> bytes)
     {
-        if (bytes.Length > BytesMax) throw new InvalidDataException($"snapshot pointer refused: {bytes.Length} bytes");
+        if (bytes.Length > BytesMax) throw new InvalidDataException($"snapshot pointer rejected: {bytes.Length} bytes");
         return PeerFormat.Read(bytes.ToArray(), "snapshot pointer", Read);
     }
 

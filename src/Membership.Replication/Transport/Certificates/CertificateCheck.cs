@@ -28,7 +28,7 @@ internal sealed class CertificateCheck(string? replicaId, TimeProvider time)
         if (RefusalOf(failure) is { } refusal) return refusal;
         return failure is AuthenticationException { InnerException: { } inner }
             ? $"TLS failed: {inner.Message}"
-            : $"it does not use TLS, or ended the handshake: {failure.Message}";
+            : $"it does not use TLS, or aborted the handshake: {failure.Message}";
     }
 
     /// <summary>Returns the reason why the other end refused this replica's certificate; null when the exception contains no such reason.</summary>
@@ -37,7 +37,7 @@ internal sealed class CertificateCheck(string? replicaId, TimeProvider time)
         for (var cause = failure; cause is not null; cause = cause.InnerException)
         {
             var at = cause.Message.IndexOf(" alert ", StringComparison.Ordinal);
-            if (at >= 0) return $"it refuses this replica's certificate: {cause.Message[(at + " alert ".Length)..]}";
+            if (at >= 0) return $"it rejects this replica's certificate: {cause.Message[(at + " alert ".Length)..]}";
         }
 
         return null;

@@ -105,7 +105,7 @@ internal sealed class HostConnector(Func<string, IPAddress[]> lookUp)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (name.Addresses is { } known) return known;
         if (running.IsCompleted && await running.ConfigureAwait(false) is { } failure) throw new SocketException((int)failure.SocketErrorCode, $"{host}: {failure.Message}");
-        throw new SocketException((int)SocketError.TryAgain, $"no name server has answered for {host} in time");
+        throw new SocketException((int)SocketError.TryAgain, $"no name server responded for {host} in time");
     }
 
     private SocketException? LookUp(string host, Name name)

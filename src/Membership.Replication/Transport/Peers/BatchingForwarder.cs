@@ -62,7 +62,7 @@ internal sealed class BatchingForwarder : IAsyncDisposable
         }
         catch (Exception e) when (e is TimeoutException or OperationCanceledException)
         {
-            return group.TryAbandon() ? ForwardResult.Refused("not sent in time") : ForwardResult.Unknown("no answer in time");
+            return group.TryAbandon() ? ForwardResult.Refused("not sent in time") : ForwardResult.Unknown("no response in time");
         }
     }
 

@@ -57,5 +57,6 @@ internal sealed class FoundingCheck(Func<ulong> own)
     private bool Differs(ulong theirs) => theirs != 0 && Id is not 0 and var id && id != theirs;
 
     private PreambleException Refusal(PeerIdentity peer, ulong theirs) => new(
-        $"{peer} belongs to another cluster with the same id: its founding is {ToText(theirs)}, and this replica's is {ToText(Id)}. Give each cluster its own id");
+        $"{peer} belongs to another cluster with the same id: its founding id is {ToText(theirs)}, and this replica's is {ToText(Id)}. "
+        + "Give each cluster its own id");
 }

@@ -43,7 +43,7 @@ internal sealed class MessageReader(Stream stream, Action<int>? onBytes = null)
         {
             if (_end == _buffer.Length) MakeRoom();
             var read = await stream.ReadAsync(_buffer.AsMemory(_end), cancellationToken).ConfigureAwait(false);
-            if (read == 0) return _end == _start ? false : throw new EndOfStreamException("the connection ended within a message");
+            if (read == 0) return _end == _start ? false : throw new EndOfStreamException("the connection closed in the middle of a message");
             _end += read;
             Received += read;
             onBytes?.Invoke(0);

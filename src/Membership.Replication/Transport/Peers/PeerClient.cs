@@ -232,7 +232,7 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
         catch (TimeoutException e)
         {
             connection.Dispose();
-            throw new PeerUnavailableException($"{Address} did not answer within {limit.TotalSeconds:0.###} s", e);
+            throw new PeerUnavailableException($"{Address} did not respond within {limit.TotalSeconds:0.###} s", e);
         }
         catch (Exception e) when (e is RpcException or IOException or ObjectDisposedException)
         {

@@ -117,7 +117,7 @@ internal static class PeerHandshake
     // The other end checks this replica's certificate only after the handshake is complete here. If it refuses the certificate, it closes the connection
     // without a reason.
     private static EndOfStreamException RefusedAfterTls(PreambleCutException e) =>
-        new($"{e.Message}: the other end is stopping, or refuses this replica's certificate; see its log", e);
+        new($"{e.Message}: the other end is stopping, or rejects this replica's certificate; see its log", e);
 
     private static void Admit(Stream stream, PeerIdentity peer)
     {

@@ -242,7 +242,7 @@ internal sealed record MissingVote(string? Code, string Message)
     /// <param name="silent">The ids of the replicas that have not answered.</param>
     public static MissingVote WaitsForOthers(string silent) => new(
         "waits_to_found",
-        $"The replica creates the cluster when all first replicas answer that their data folders are empty. No such answer yet: {silent}. "
+        $"The replica bootstraps the cluster once all initial replicas report an empty data folder. Still waiting for: {silent}. "
         + "Start them, and check that they can be reached.");
 
     /// <summary>The replica's address differs from the one in the cluster's configuration.</summary>

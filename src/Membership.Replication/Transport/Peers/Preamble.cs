@@ -203,4 +203,4 @@ internal static class Preamble
 internal sealed class PreambleException(string message) : IOException(message);
 
 /// <summary>The other end closed the connection before it had identified itself.</summary>
-internal sealed class PreambleCutException() : EndOfStreamException("the connection ended within the preamble");
+internal sealed class PreambleCutException() : EndOfStreamException("the connection closed in the middle of the preamble");

@@ -51,7 +51,7 @@ internal readonly record struct RpcMessage
             };
         }
 
-        return isWhole ? message : throw new InvalidDataException("neither a call nor an answer");
+        return isWhole ? message : throw new InvalidDataException("neither a call nor a response");
     });
 
     /// <summary>Writes a call. A call without an id is a notification, which has no answer.</summary>

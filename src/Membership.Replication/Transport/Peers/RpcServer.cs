@@ -27,7 +27,7 @@ internal sealed class RpcServer(Stream stream, PeerCallHandler peer, int callsMa
             while (await messages.ReadAsync(end.Token).ConfigureAwait(false) is { } bytes)
             {
                 var call = RpcMessage.Read(bytes);
-                if (call.Method is null) throw new InvalidDataException("an answer without a call");
+                if (call.Method is null) throw new InvalidDataException("a response without a call");
                 if (call.Id is { } id)
                 {
                     await room.WaitAsync(end.Token).ConfigureAwait(false);

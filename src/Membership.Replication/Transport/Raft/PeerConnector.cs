@@ -63,7 +63,7 @@ internal sealed class PeerConnector<T>(
         }
         catch (TimeoutException e)
         {
-            throw new IOException("The replica did not answer the last request and cannot be reached now.", e);
+            throw new IOException("The replica did not respond to the last request and cannot be reached now.", e);
         }
     }
 

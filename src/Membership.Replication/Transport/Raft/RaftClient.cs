@@ -87,7 +87,7 @@ internal sealed class RaftClient : IAsyncDisposable
             if (hasTurn) await CloseAsync().ConfigureAwait(false);
             token.ThrowIfCancellationRequested();
             _isGone = true;
-            throw new IOException(e is OperationCanceledException ? "The replica did not answer in time." : e.Message, e);
+            throw new IOException(e is OperationCanceledException ? "The replica did not respond in time." : e.Message, e);
         }
         finally
         {

@@ -15,12 +15,12 @@ internal static partial class RaftLog
     [LoggerMessage(MemberUnavailableId, LogLevel.Warning, "Cluster member {Member} is unavailable")]
     public static partial void MemberUnavailable(this ILogger logger, EndPoint member);
 
-    [LoggerMessage(RequestTimedOutId, LogLevel.Warning, "A request from {RemoteEndPoint} was not answered in time.")]
+    [LoggerMessage(RequestTimedOutId, LogLevel.Warning, "A request from {RemoteEndPoint} timed out.")]
     public static partial void RequestTimedOut(this ILogger logger, EndPoint? remoteEndPoint);
 
     [LoggerMessage(74028, LogLevel.Error, "A request from {RemoteEndPoint} has failed.")]
     public static partial void RequestFailed(this ILogger logger, Exception exception, EndPoint? remoteEndPoint);
 
-    [LoggerMessage(74029, LogLevel.Information, "The connection from {RemoteEndPoint} has ended within a request.")]
+    [LoggerMessage(74029, LogLevel.Information, "The connection from {RemoteEndPoint} closed in the middle of a request.")]
     public static partial void ConnectionWasReset(this ILogger logger, EndPoint? remoteEndPoint);
 }

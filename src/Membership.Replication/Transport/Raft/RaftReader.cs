@@ -29,7 +29,7 @@ internal sealed class RaftReader(Stream stream)
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<bool> WaitAsync(CancellationToken token)
     {
-        if (_next < _end) throw new InvalidDataException("A Raft request arrived before the last one was answered.");
+        if (_next < _end) throw new InvalidDataException("A Raft request arrived before the previous response was sent.");
         Use(_usual);
         _next = 0;
         _end = await stream.ReadAsync(_buffer, token).ConfigureAwait(false);
@@ -105,7 +105,7 @@ internal sealed class RaftReader(Stream stream)
         {
             if (_end == _buffer.Length) Grow();
             var arrived = await stream.ReadAsync(_buffer.AsMemory(_end), token).ConfigureAwait(false);
-            _end += arrived > 0 ? arrived : throw new EndOfStreamException("The connection ended within a request.");
+            _end += arrived > 0 ? arrived : throw new EndOfStreamException("The connection closed in the middle of a request.");
         }
 
         return _next..(_next += count);

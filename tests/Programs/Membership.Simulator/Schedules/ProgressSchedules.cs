@@ -157,7 +157,7 @@ internal static class ProgressSchedules
         await stage.Cluster.WaitAsync(10, 20);
         foreach (var follower in followers) _ = stage.ProposeAsync(follower, "behind");
         await large;
-        Require(!stage.HasLogged(leader, "ended within a message"), "no small change ends the transfer of a large one");
+        Require(!stage.HasLogged(leader, "closed in the middle of a message"), "no small change ends the transfer of a large one");
         Require(Leads(leader) && TermOf(stage.Voters) == term, "the leader stays");
     }
 
