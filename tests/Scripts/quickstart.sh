@@ -16,7 +16,7 @@ if [ $# != 0 ]; then
   # An empty cache cannot hold earlier packages with the same version.
   export NUGET_PACKAGES=$work/cache
   dotnet nuget update source packed --source "$feed" --configfile nuget.config
-  dotnet add package Membership.Registry --prerelease
+  dotnet add package Membership.Registry --no-restore --version "$(dotnet msbuild "$sample" -getProperty:Version)"
   sample=$PWD
 fi
 
