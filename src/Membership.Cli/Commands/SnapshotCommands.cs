@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Membership.Cli.Connections;
+using Membership.Cli.Errors;
 using Membership.Cli.Files;
 using Membership.Cli.Infrastructure;
 using Membership.Cli.Output;
@@ -52,6 +53,8 @@ internal static class SnapshotCommands
                     .With(StateFields.Of(backup.State))
                     .With(new() { { "records", backup.Header.RecordCount }, { "secret", Describe(needed) }, { "secrets", needed.IdStarts } })
                     .With(StateFields.CountsOf(backup.State)));
+                if (backup.State.BrokenAtLoad is not null)
+                    throw new ToolException(ExitCode.Corrupt, "snapshot_damaged", "the backup breaks an invariant, restore it only if you have no other");
             }),
 
         new OfflineCommand(
