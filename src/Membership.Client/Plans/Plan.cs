@@ -114,20 +114,23 @@ public sealed class Plan
         Changes = [.. _networks.SelectMany(network => network.ShownChanges)];
         if (!IsAtomic)
         {
-            _networks = NetworkOrder.Of(_networks);
-            await CheckLimitsAsync(cancel).ConfigureAwait(false);
+            _networks = ChooseOrder(await new OptionalReads(_membership, cancel).FreeBytesAsync().ConfigureAwait(false) ?? long.MaxValue);
             remarks = [.. remarks, .. NetworkOrder.FindGaps(_networks), .. _networks.Select(network => network.Disruption).OfType<PlanRemark>()];
         }
 
         Remarks = [.. _all.SelectMany(network => network.Remarks), .. remarks];
     }
 
-    private async Task CheckLimitsAsync(CancellationToken cancel)
+    // The safest order adds before it removes. If the limits do not allow that, they may still allow the order of the description.
+    private IReadOnlyList<NetworkPlan> ChooseOrder(long freeBytes)
     {
-        PlanLimits.CheckCounts(_networks, _basis);
-        if (await new OptionalReads(_membership, cancel).FreeBytesAsync().ConfigureAwait(false) is not { } free) return;
-        if (PlanLimits.FindOverflow(_networks, free) is null) return;
+        IReadOnlyList<NetworkPlan>[] orders = [NetworkOrder.Of(_networks), _networks];
+        if (Array.Find(orders, Fits) is { } fitting) return fitting;
         foreach (var network in _networks) network.Split(mayAddTags: false);
-        if (PlanLimits.FindOverflow(_networks, free) is { } overflow) throw overflow;
+        return Array.Find(orders, Fits) ?? throw FindProblem(_networks)!;
+
+        bool Fits(IReadOnlyList<NetworkPlan> order) => FindProblem(order) is null;
+
+        PlanException? FindProblem(IReadOnlyList<NetworkPlan> order) => PlanLimits.FindExcess(order, _basis) ?? PlanLimits.FindOverflow(order, freeBytes);
     }
 }

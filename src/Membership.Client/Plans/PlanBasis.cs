@@ -42,19 +42,22 @@ internal sealed record PlanBasis(ulong Revision, DateTimeOffset Now, bool Prune)
 
     /// <summary>Fails if listed nodes are not registered, unless the plan skips them. The error names all of them.</summary>
     /// <exception cref="PlanException">A node is missing.</exception>
-    public void RequireNodes(IEnumerable<NetworkDescription> wanted)
+    public void RequireNodes(IEnumerable<NetworkPlan> networks)
     {
-        List<PlanPlace> missing =
+        List<(NetworkPlan Network, MemberDescription Member)> missing =
         [
-            .. from network in wanted
-               from member in network.Members ?? []
+            .. from network in networks
+               from member in network.Wanted.Members ?? []
                where !member.IsOptional && !HasExpired(member) && Nodes.GetValueOrDefault(member.Node) == NodeStanding.Gone
-               select new PlanPlace(network.Name, member.Node, "node_id"),
+               select (network, member),
         ];
         if (missing.Count == 0) return;
-        SortedSet<NodeId> nodes = [.. missing.Select(place => place.Member!.Value)];
+        SortedSet<NodeId> nodes = [.. missing.Select(one => one.Member.Node)];
         var verb = nodes.Count == 1 ? "is" : "are";
-        throw new PlanException(missing[0], Code.NodeNotFound, $"{AccessWarning.ListOf(nodes, nodes.Count)} {verb} not registered");
+        var first = missing[0];
+        var isCreator = first.Network.Held is null && first.Member.Role == Role.Owner;
+        PlanPlace place = isCreator ? new(first.Network.Name, null, "members") : new(first.Network.Name, first.Member.Node, "node_id");
+        throw new PlanException(place, Code.NodeNotFound, $"{AccessWarning.ListOf(nodes, nodes.Count)} {verb} not registered");
     }
 
     /// <summary>Returns this basis with the nodes that join a network, and those that expire.</summary>

@@ -17,12 +17,12 @@ internal static class PlanLimits
     /// <summary>Checks the number of networks, and the memberships of each ephemeral node.</summary>
     /// <param name="networks">The networks in the order in which they are applied.</param>
     /// <param name="basis">The facts of the plan.</param>
-    /// <exception cref="PlanException">The plan exceeds a limit.</exception>
-    public static void CheckCounts(IReadOnlyList<NetworkPlan> networks, PlanBasis basis)
+    /// <returns>The error for the first exceeded limit; null for none.</returns>
+    public static PlanException? FindExcess(IReadOnlyList<NetworkPlan> networks, PlanBasis basis)
     {
         var freeIds = Limits.Production.MaxNetworkId - basis.NetworkCount;
         if (networks.Where(network => network.Held is null).ElementAtOrDefault(freeIds) is { } surplus)
-            throw new PlanException(new(surplus.Name, null, "name"), Code.IdSpaceExhausted);
+            return new(new(surplus.Name, null, "name"), Code.IdSpaceExhausted);
 
         var memberships = basis.Joining.Values.Where(node => node.Lifetime is not null)
             .ToDictionary(node => node.Node, node => node.Networks.Count(id => !id.IsBackbone));
@@ -31,8 +31,10 @@ internal static class PlanLimits
             if (change.Node is not { } node || !memberships.ContainsKey(node)) continue;
             memberships[node] += change.Effect switch { AccessEffect.Gains => 1, AccessEffect.Loses => -1, _ => 0 };
             if (memberships[node] > Limits.Production.EphemeralMembershipsMax)
-                throw new PlanException(new(change.Network, node, "node_id"), Code.TooManyMemberships);
+                return new(new(change.Network, node, "node_id"), Code.TooManyMemberships);
         }
+
+        return null;
     }
 
     /// <summary>Returns the error for the first part that would find the state full; null when all parts fit.</summary>

@@ -38,13 +38,25 @@ internal static class PlanTrials
 
         // The member limit may hold only after the departures of other slices.
         var meetsLimit = network.Steps.Exists(step => step.Place.Field is "max_members" or "node_id");
-        if (meetsLimit && changed.Length > MembersMax) wanted = wanted with { MaxMembers = 0 };
+        var current = network.Held;
+        List<PlanStep> lifting = [];
+        if (meetsLimit && changed.Length > MembersMax)
+        {
+            wanted = wanted with { MaxMembers = 0 };
+            if (current is { Settings.MaxMembers: > 0 })
+            {
+                // A new owner joins before the policy changes, and a slice cannot tell that the network is full.
+                lifting = NetworkPlan.Make(new(current.Settings.Name) { MaxMembers = 0 }, current with { Members = [] }, basis).Steps;
+                current = current with { Settings = current.Settings with { MaxMembers = 0 } };
+            }
+        }
+
         foreach (var some in changed.Chunk(MembersMax).DefaultIfEmpty([]))
         {
             var nodes = changed.Length > MembersMax ? some.Union(owners) : listed.Keys.Union(held.Keys);
-            var before = network.Held is { } all ? all with { Members = Pick(held, nodes) } : null;
+            var before = current is { } all ? all with { Members = Pick(held, nodes) } : null;
             var after = wanted.Members is null ? wanted : wanted with { Members = Pick(listed, nodes) };
-            yield return NetworkPlan.Make(after, before, basis).Steps;
+            yield return [.. lifting, .. NetworkPlan.Make(after, before, basis).Steps];
 
             // Documents can be large, and no member depends on them.
             wanted = wanted with { Roles = null, ExprPolicy = null };

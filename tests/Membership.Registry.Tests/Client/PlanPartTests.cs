@@ -64,11 +64,31 @@ public sealed class PlanPartTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_missing_owner_of_a_new_network_is_reported_at_its_members()
+    {
+        var error = await Assert.ThrowsAsync<PlanException>(() => PlanAsync(Network("ops", "*:* a") with { Members = [new(new(99), Role.Owner)] }));
+
+        Assert.Equal((Code.NodeNotFound, new PlanPlace("ops", null, "members")), (error.Code, error.Place));
+    }
+
+    [Fact]
     public async Task A_new_network_can_take_the_name_that_an_earlier_part_frees()
     {
         await ApplyAsync(Network("ops", "*:* a"));
         await ApplyAsync(Network("ops", "*:* a a a"), new("old") { RenamedFrom = "ops" });
         Assert.Equal([1, 3], (await Admin.ExportAsync()).Select(network => network.Members!.Count));
+    }
+
+    [Fact]
+    public async Task A_large_plan_can_give_a_full_network_a_new_owner()
+    {
+        await _cluster.AddNodesAsync(300);
+        var fleet = Network("ops", $"*:* {string.Join(' ', Enumerable.Repeat("a", 300))}") with { MaxMembers = 300 };
+        await (await Admin.PlanAsync([fleet])).ApplyAsync();
+
+        await ApplyAsync(fleet with { Members = [new(new(301), Role.Owner)] });
+
+        Assert.True(await Admin.ExportAsync() is [{ MaxMembers: 300, Members: [{ Node.Value: 301 }] }]);
     }
 
     [Fact]
@@ -86,6 +106,19 @@ public sealed class PlanPartTests : IAsyncLifetime
         await AssertFailsAsync(Code.PolicyInvalid, pruned with { AllowedPorts = [70_000] });
         (await Admin.SetNodeSuspendedAsync(late.Node, suspended: true)).Require();
         await AssertFailsAsync(Code.Suspended, pruned with { Members = [new(late.Node, Role.Owner)] });
+    }
+
+    [Fact]
+    public async Task A_fleet_leaves_its_old_network_first_if_the_state_cannot_hold_both()
+    {
+        await _cluster.AddNodesAsync(1_200 - Nodes.Length);
+        var tags = string.Join(',', Enumerable.Range(0, 5).Select(i => $"tag{i}-{new string('x', 25)}"));
+        var fleet = $"*:* {string.Join(' ', Enumerable.Repeat(tags, 1_200))}";
+        await (await Admin.PlanAsync([Network("first", fleet), Network("second", "*:* a")])).ApplyInPartsAsync();
+
+        await (await Admin.PlanAsync([Network("first", "*:* a"), Network("second", fleet)], prune: true)).ApplyInPartsAsync();
+
+        Assert.Equal([1, 1_200], (await Admin.ExportAsync()).Select(network => network.Members!.Count));
     }
 
     [Fact]
