@@ -13,7 +13,8 @@ namespace Membership.Replication.Engine;
 /// <param name="Certificates">Watches the expiry of the certificates.</param>
 /// <param name="Applied">Called for each applied entry. It must be quick and must not throw.</param>
 internal sealed record ReplicaContext(
-    MembershipReplicaOptions Options, TimeProvider Time, ILoggerFactory Loggers, ReplicaMeter Meter, CertificateMonitor Certificates, Action<AppliedEntry> Applied)
+    MembershipReplicaOptions Options, TimeProvider Time, ILoggerFactory Loggers, ReplicaMeter Meter, CertificateMonitor Certificates,
+    Action<AppliedEntry> Applied)
 {
     /// <summary>Measures the used part of the connections or streams of clients. Returns null while the replica has no endpoint for clients.</summary>
     public required Func<int?> ConnectionsPercent { get; init; }

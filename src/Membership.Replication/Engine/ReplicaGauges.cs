@@ -18,7 +18,8 @@ internal static class ReplicaGauges
         meter.CreateObservableGauge(
             "membership.thread_pool.delay", () => ThreadPoolMonitor.Shared.Delay.TotalSeconds, "s", "The longest recent thread pool queueing delay.");
         meter.CreateObservableGauge(
-            "membership.thread_pool.added", () => ThreadPoolMonitor.Shared.Added, "{thread}", "Threads that the library has added to the thread pool's minimum.");
+            "membership.thread_pool.added", () => ThreadPoolMonitor.Shared.Added, "{thread}",
+            "Threads that the library has added to the thread pool's minimum.");
         meter.CreateObservableGauge("membership.watch.held", () => engine.Events.Bytes, "By", "Size of the watch event buffer.");
         meter.CreateObservableGauge(
             "membership.snapshot.size", () => engine.Snapshots.Latest?.Length ?? 0, "By", "Size of the newest snapshot on disk; 0 for none.");

@@ -73,8 +73,8 @@ public sealed partial class Viewer
                where _state.Tables.IsLive(network, key, _state.ClusterTime)
                orderby key.Revision
                select new JoinKeyAnswer(
-                   held.Key.Id, key.Label, key.Creator.IsNobody ? null : key.Creator, key.CreatedAt, key.End == ExpiryTables.Never ? null : key.End, key.UsesMax,
-                   key.Used, key.Tags, key.MemberLifetimeS)
+                   held.Key.Id, key.Label, key.Creator.IsNobody ? null : key.Creator, key.CreatedAt, key.End == ExpiryTables.Never ? null : key.End,
+                   key.UsesMax, key.Used, key.Tags, key.MemberLifetimeS)
                {
                    Enrols = key.Enrols,
                    NodeLifetimeS = key.NodeLifetimeS,

@@ -42,7 +42,8 @@ public sealed class BusyHostTests
         await using var group = new ReplicaGroup(null!, 1) { Configure = options => options.ExtraThreadsMax = 0 };
         await using var replica = new MembershipReplica(group.OptionsOf("r1"), group.Log.For("r1"));
         await replica.StartAsync();
-        await BlockUntilAsync(() => HealthFindings.ThreadPoolServes(ThreadPoolMonitor.Shared).Problem is not null && group.Log.Events.Any(logged => logged.Id == 217));
+        await BlockUntilAsync(
+            () => HealthFindings.ThreadPoolServes(ThreadPoolMonitor.Shared).Problem is not null && group.Log.Events.Any(logged => logged.Id == 217));
         Assert.Equal(own, Minimum);
     }
 

@@ -30,7 +30,8 @@ internal static class StateView
             view.AddChange(model.UnchangedSince(new NetworkId(network.Id)));
             foreach (var (id, (made, creator, end, tags, used)) in network.Keys)
             {
-                var key = new JoinKeyRow(made.Verifier, made.Label, new(creator), 0, 0, end ?? ExpiryTables.Never, made.Uses, used, [.. tags], made.MemberLifetimeS);
+                var key = new JoinKeyRow(
+                    made.Verifier, made.Label, new(creator), 0, 0, end ?? ExpiryTables.Never, made.Uses, used, [.. tags], made.MemberLifetimeS);
                 view.AddJoinKey(id, key with { Enrols = made.Enrols, NodeLifetimeS = made.NodeLifetimeS });
                 foreach (var (pair, removed) in network.Keys[id].RemovedPairs) view.Add(("removed pair", pair, removed.End, removed.Revision));
             }
@@ -50,7 +51,8 @@ internal static class StateView
             view.AddNode(node.Id, node.Key, node.KeyVersion, node.ExternalId, node.TaskExec, node.RegisteredAt, node.FormerKeys);
             foreach (var used in node.UsedKeys) view.Add(new UsedJoinKey(new(new(used.Network), used.Id), used.Enrols, used.End ?? ExpiryTables.Never));
             view.Add((node.LifetimeSetter, node.IsSuspended));
-            view.Add(new StoredNodeExpiry(node.FixedEnd ?? ExpiryTables.Never, node.LifetimeS, node.RenewedEnd ?? ExpiryTables.Never) { LifetimeMaxS = node.LifetimeMaxS });
+            var expiry = new StoredNodeExpiry(node.FixedEnd ?? ExpiryTables.Never, node.LifetimeS, node.RenewedEnd ?? ExpiryTables.Never);
+            view.Add(expiry with { LifetimeMaxS = node.LifetimeMaxS });
             view.AddChange(model.UnchangedSince(new NodeId(node.Id)));
         }
 

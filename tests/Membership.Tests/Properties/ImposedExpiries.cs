@@ -19,5 +19,6 @@ internal sealed record ImposedExpiries(long OfMembership, long OfNode, long OfLe
         return new(state.Tables.Ends.ImposedEndOf(network, node), ofNode.Fixed, ofNode.LifetimeMaxS == 0 ? ExpiryTables.Never : ofNode.Renewed);
     }
 
-    public static StoredNodeExpiry OfNodeIn(MembershipState state, NodeId node) => state.Tables.Ends.Nodes.TryGetValue(node, out var end) ? end : StoredNodeExpiry.None;
+    public static StoredNodeExpiry OfNodeIn(MembershipState state, NodeId node) =>
+        state.Tables.Ends.Nodes.TryGetValue(node, out var end) ? end : StoredNodeExpiry.None;
 }
