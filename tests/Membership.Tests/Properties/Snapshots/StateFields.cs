@@ -27,7 +27,7 @@ internal static class StateFields
     /// <summary>Fails with the first field in which a restored state differs from the original.</summary>
     public static void AssertRestored(MembershipState original, MembershipState restored)
     {
-        var difference = FindDifference(WithIndexedLeases(original), WithIndexedLeases(restored), "MembershipState.BrokenAtLoad", "Network.OpenedRevision");
+        var difference = FindDifference(Comparable(original), Comparable(restored), "MembershipState.BrokenAtLoad", "Network.OpenedRevision");
         Assert.True(difference is null, $"The restored state differs at index {original.AppliedIndex}: {difference}");
 
         // With a reused id, the loader can also find the opening of an earlier network, whose events are hidden anyway.
@@ -79,10 +79,11 @@ internal static class StateFields
         from network in StoredRecords.Of(state).Networks.Values
         select (network.Id, state.Tables.Audit.From(0).TakeWhile(record => record.Value.Revision < network.OpenedRevision).Count());
 
-    // Replicas may defer different leases, so their expiry indexes are comparable only when none is deferred.
-    private static MembershipState WithIndexedLeases(MembershipState state)
+    // Replicas may defer different leases, so their expiry indexes are comparable only when none is deferred. A state without any entry has not
+    // computed its derived fields yet.
+    private static MembershipState Comparable(MembershipState state)
     {
-        if (state.Tables.Ends.Deferred.IsEmpty) return state;
+        if (state.Tables.Ends.Deferred.IsEmpty && state.AppliedIndex > 0) return state;
         var draft = new Draft(state);
         draft.IndexLeases(after: -1, until: FieldReader.TimeMax, max: long.MaxValue);
         return draft.Publish(state.AppliedIndex, state.AppliedTerm);
