@@ -107,7 +107,7 @@ public sealed class VoterCountTests(ITestOutputHelper output)
         // A former release refuses to found a cluster of five, so it can only run without that option.
         await Task.WhenAll(group.Addresses.Select(address => group.StartAsync(address.Id, bootstrap: address.Id != "r5")));
         await group.UntilAsync(
-            () => group.Running.SkipLast(1).All(replica => replica.Status.MissingVote?.Contains("yet: r5.", StringComparison.Ordinal) is true),
+            () => group.Running.SkipLast(1).All(replica => replica.Status.MissingVote?.Contains("for: r5.", StringComparison.Ordinal) is true),
             "all to wait for r5");
         Assert.All(group.Running, replica => Assert.Equal(ReplicaRole.Standby, replica.Status.Role));
     }

@@ -16,7 +16,7 @@ public sealed class FiveReplicasTests(ITestOutputHelper output)
         await using var group = new ReplicaGroup(output, 5);
         await Task.WhenAll(group.Addresses.SkipLast(1).Select(address => group.StartAsync(address.Id)));
         await group.UntilAsync(
-            () => group.Running.All(replica => replica.Status.MissingVote?.Contains("yet: r5.", StringComparison.Ordinal) is true), "all to wait for r5");
+            () => group.Running.All(replica => replica.Status.MissingVote?.Contains("for: r5.", StringComparison.Ordinal) is true), "all to wait for r5");
 
         await group.StartAsync("r5");
         Assert.True((await (await group.LeaderAsync()).RegisterAsync()).IsOk);
