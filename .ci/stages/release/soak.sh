@@ -2,6 +2,6 @@
 # 100 000 leased nodes on three embedded hosts with the heap of the Kubernetes manifest, and then the storms. Nothing else may use the CPUs meanwhile.
 
 compile build tests/Programs/Membership.BadDay -c Release
-check "embedded soak test" timeout 2400 dotnet run --project tests/Programs/Membership.BadDay -c Release --no-build -- embedded
 check "storm at the default election timeouts" timeout 900 dotnet run --project tests/Programs/Membership.BadDay -c Release --no-build -- \
-  embedded --Nodes=0 --Factors=10 --ElectionMs=300 --StormCpus=2
+  embedded --Nodes=0 --Factors=10 --ElectionMs=300
+check "embedded soak test" timeout 2400 dotnet run --project tests/Programs/Membership.BadDay -c Release --no-build -- embedded
