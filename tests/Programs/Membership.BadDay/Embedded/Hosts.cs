@@ -137,9 +137,10 @@ internal sealed class Hosts : IAsyncDisposable
             .. All.Select((other, i) => $"--Membership:Replicas:{i}:Peer={other.Ports.Peer}"),
         ];
         if (_settings.StateBytes is { } limit) command.Add($"--Membership:StateBytesMax={limit}");
+        if (IsForStorms) command.InsertRange(0, ["taskset", "--cpu-list", string.Join(',', AllowedCpus().Take(_settings.StormCpus))]);
 
         // Linux divides CPU time between sessions as between containers. Otherwise, a host's GC would compete with every thread of the other hosts.
-        if (IsForStorms) command.InsertRange(0, ["setsid", "taskset", "--cpu-list", string.Join(',', AllowedCpus().Take(_settings.StormCpus))]);
+        if (IsForStorms && _settings.StormCpus < Environment.ProcessorCount) command.Insert(0, "setsid");
 
         // Over TCP, all machines have the loopback address.
         if (_settings is { Tcp: true, OneAddress: false })
