@@ -141,7 +141,11 @@ public sealed class PostgresRecipeTests : IAsyncLifetime
         await using var database = _server.NewConnection();
         await database.OpenAsync();
         Assert.NotEmpty(SqlRecipe.RowsOf(state));
-        Assert.Equal(SqlRecipe.RowsOf(state), await SqlRecipe.ReadRowsAsync(database));
+        var rows = await SqlRecipe.ReadRowsAsync(database);
+
+        // A member can expire while the table catches up.
+        if (SqlRecipe.RowsOf(await _cluster.ReadAsync()).SetEquals(SqlRecipe.RowsOf(state))) Assert.Equal(SqlRecipe.RowsOf(state), rows);
+        else await AssertExactAsync();
     }
 
     private sealed class Subscriber(PostgresRecipeTests test, MembershipReplica replica, NpgsqlDataSource pool) : ISubscriber
