@@ -98,6 +98,14 @@ public sealed class NumberTests
             using var request = new HttpRequestMessage(HttpMethod.Post, "/enrol") { Content = JsonContent.Create(enrolment) };
             request.Headers.Add("X-Forwarded-For", $"10.0.{machine / 250}.{machine % 250}");
             using var answer = await http.SendAsync(request);
+
+            // A slow machine sheds a part of the burst.
+            if ((await answer.Content.ReadAsStringAsync()).Contains("\"overloaded\"", StringComparison.Ordinal))
+            {
+                await Task.Delay(answer.Headers.RetryAfter!.Delta!.Value);
+                return await EnrolAsync(machine);
+            }
+
             Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
             return await answer.Content.ReadFromJsonAsync<uint>();
         }
