@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Threading.RateLimiting;
 using Membership.Registry.Throttling;
+using Membership.Replication.Telemetry;
 
 namespace Membership.Registry.Handling;
 
@@ -47,6 +48,9 @@ internal sealed class LoadShedder(int permits, TimeSpan retryMax, TimeProvider t
     /// <summary>A more urgent queue. While it falls behind, this one admits nothing, because both need the same CPUs.</summary>
     public LoadShedder? YieldsTo { get; init; }
 
+    /// <summary>Called for each request that finds a long queue or is rejected. Tests replace it.</summary>
+    public Action Overloaded { get; init; } = ThreadPoolMonitor.Shared.ReportOverload;
+
     public int Queued => Volatile.Read(ref _queued);
 
     public long Running => permits - _limiter.GetStatistics()!.CurrentAvailablePermits;
@@ -55,7 +59,17 @@ internal sealed class LoadShedder(int permits, TimeSpan retryMax, TimeProvider t
     /// <param name="freeConnections">The number of further connections that the replica would accept.</param>
     /// <param name="cancel">Drops the request from the queue. The result is then a rejection.</param>
     /// <param name="closed">The same, for the request's connection.</param>
-    public ValueTask<Permit> EnterAsync(int freeConnections, CancellationToken cancel, CancellationToken closed = default)
+    /// <param name="arrivals">The connections whose first request has not been read yet.</param>
+    public async ValueTask<Permit> EnterAsync(int freeConnections, CancellationToken cancel, CancellationToken closed = default, Turnstile? arrivals = null)
+    {
+        var permit = await AcquireAsync(freeConnections, cancel, closed).ConfigureAwait(false);
+
+        // Any new connection may bring a renewal or a kick, so less urgent work starts behind them.
+        if (permit.Refusal is null && YieldsTo is not null && arrivals is { HasBacklog: true }) await arrivals;
+        return permit;
+    }
+
+    private ValueTask<Permit> AcquireAsync(int freeConnections, CancellationToken cancel, CancellationToken closed)
     {
         if (YieldsTo?.ExpectsWaitOver(PriorityWaitMax) is true) return new(Reject());
         var lease = _limiter.AttemptAcquire();
@@ -76,7 +90,9 @@ internal sealed class LoadShedder(int permits, TimeSpan retryMax, TimeProvider t
         {
             if (_queued == 0) (_busySince, _started) = (time.GetTimestamp(), 0);
             if (_queued / QueuedPerFreeConnection >= freeConnections) return false;
-            if (_queued >= ShortQueuePerPermit * permits && ExpectsWaitOver(WaitMax)) return false;
+            var isLong = _queued >= ShortQueuePerPermit * permits;
+            if (isLong && ExpectsWaitOver(WaitMax)) return false;
+            if (isLong) Overloaded();
             _queued++;
             return true;
         }
@@ -114,6 +130,7 @@ internal sealed class LoadShedder(int permits, TimeSpan retryMax, TimeProvider t
     private Permit Reject()
     {
         report();
+        Overloaded();
         return new() { Refusal = new(Code.Overloaded) { RetryAfter = RetryMin + _retries.Add(default, MeasureInterval()) } };
     }
 

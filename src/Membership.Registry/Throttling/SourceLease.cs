@@ -9,6 +9,9 @@ internal sealed class SourceLease(SourceLimits limits, SourceUse use, long opene
     /// <summary>The number of further connections that this source could open.</summary>
     public int FreeConnections => limits.CountFree(use);
 
+    /// <inheritdoc cref="SourceLimits.Arrivals"/>
+    public Turnstile Arrivals => limits.Arrivals;
+
     public long OpenedAt => openedAt;
 
     /// <summary>Aborts the connection when it must make room.</summary>

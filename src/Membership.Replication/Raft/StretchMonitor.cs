@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Membership.Replication.Raft;
 
-/// <summary>Lets the timeouts of Raft grow for failed elections, slow disks and pauses, and shrink when answers come in time again.</summary>
+/// <summary>Lets the timeouts of Raft grow for failed elections, slow disks, pauses and overload, and shrink when answers come in time again.</summary>
 /// <remarks>Not thread-safe.</remarks>
 internal sealed class StretchMonitor(ReplicaCluster cluster, DurableLog log, Progress progress, MembershipReplicaOptions options, ILogger logger)
 {
@@ -37,15 +37,19 @@ internal sealed class StretchMonitor(ReplicaCluster cluster, DurableLog log, Pro
         var hasLeader = cluster.LeaderEndPoint is not null || !cluster.IsVoter || !cluster.IsEligible();
         if (hasLeader) _rule.LookWithLeader(Progress.Period, cluster.Silence);
         else _rule.LookWithoutLeader(Progress.Period, cluster.SinceWonPreVote <= progress.Patience || CouldElect(answers));
+        var forDisks = _rule.ForDisks;
         _rule.LookAtDisks(Progress.Period, flush, hasLeader);
         var pause = TakePause();
         _rule.LookAtPauses(Progress.Period, pause);
+        _rule.LookAtLoad(Progress.Period, IsOverloaded());
 
+        // The factor rises in many small steps during a slow write. Those that pass a power of two are logged, even if failed elections raised it first.
+        if (int.Log2(_rule.ForDisks) > int.Log2(forDisks)) logger.TimeoutsFollowDisks((long)flush.TotalMilliseconds, _rule.Stretch);
         if (_rule.Stretch == cluster.Stretch) return;
         if (_rule.Stretch < cluster.Stretch) logger.TimeoutsShrink(_rule.Stretch);
+        else if (_rule.Stretch == _rule.ForOverload) logger.TimeoutsFollowOverload(_rule.Stretch);
         else if (_rule.Stretch == _rule.ForPauses) logger.TimeoutsFollowPauses((long)pause.TotalMilliseconds, _rule.Stretch);
         else if (_rule.Stretch > _rule.ForDisks) logger.TimeoutsGrow(_rule.Stretch, (long)ThreadPoolMonitor.Shared.Delay.TotalMilliseconds);
-        else if (HasDoubled(_rule.Stretch)) logger.TimeoutsFollowDisks((long)flush.TotalMilliseconds, _rule.Stretch);
         cluster.Stretch = _rule.Stretch;
     }
 
@@ -58,11 +62,11 @@ internal sealed class StretchMonitor(ReplicaCluster cluster, DurableLog log, Pro
         return cluster.Clock == TimeProvider.System ? total - before : TimeSpan.Zero;
     }
 
+    // Requests also pile up while there is no leader, which must not slow the election down.
+    private bool IsOverloaded() => cluster.Clock == TimeProvider.System && cluster.LeaderEndPoint is not null && ThreadPoolMonitor.Shared.IsOverloaded;
+
     private long? FindSlowWriteMs(TimeSpan own, TimeSpan ofMajority) =>
         _rule.NeededFor(own) > cluster.Stretch && own >= SlowerDiskFactor * ofMajority ? (long)own.TotalMilliseconds : null;
-
-    // The factor rises in many small steps during a slow write. Only those that pass a power of two are logged.
-    private bool HasDoubled(int stretch) => int.Log2(stretch) > int.Log2(cluster.Stretch);
 
     // Longer timeouts do not help a replica that is cut off, or whose own link to a living leader is broken.
     private bool CouldElect(List<PeerAnswer> answers) => answers.TrueForAll(answer => !IsRecent(answer) || answer.Status.Leader is null)

@@ -11,9 +11,6 @@ internal sealed class ThreadPoolMonitor : IThreadPoolWorkItem
     private const int IdlePauseMs = 100;
     private const int ProbingPauseMs = 20;
 
-    // A pause of the whole process delays this thread, too, and says nothing about the pool.
-    private static readonly TimeSpan LookMax = TimeSpan.FromMilliseconds(IdlePauseMs + ProbingPauseMs);
-
     // A health check or a collection of metrics runs in the pool, and so only after the delay.
     private static readonly TimeSpan Memory = TimeSpan.FromSeconds(10);
 
@@ -25,6 +22,7 @@ internal sealed class ThreadPoolMonitor : IThreadPoolWorkItem
     private volatile bool _isProbing;
     private (TimeSpan Delay, long At) _longest;
     private long? _starvedAt;
+    private long _overloadedAt;
 
     private ThreadPoolMonitor()
     {
@@ -50,6 +48,9 @@ internal sealed class ThreadPoolMonitor : IThreadPoolWorkItem
             lock (_sync) return _starvedAt is { } at && IsRecent(at);
         }
     }
+
+    /// <summary>True when requests arrived faster than the process could serve them in the last seconds.</summary>
+    public bool IsOverloaded => Volatile.Read(ref _overloadedAt) is not 0 and var at && IsRecent(at);
 
     /// <inheritdoc cref="ThreadPoolRule.Added"/>
     public int Added
@@ -81,13 +82,15 @@ internal sealed class ThreadPoolMonitor : IThreadPoolWorkItem
         };
     }
 
+    public void ReportOverload() => Volatile.Write(ref _overloadedAt, TimeProvider.System.GetTimestamp());
+
     void IThreadPoolWorkItem.Execute() => _isProbing = false;
 
     private static bool IsRecent(long timestamp) => TimeProvider.System.GetElapsedTime(timestamp) < Memory;
 
     private void Run()
     {
-        var (delay, last, completed) = (TimeSpan.Zero, TimeProvider.System.GetTimestamp(), 0L);
+        var (delay, completed) = (TimeSpan.Zero, 0L);
         while (HasGuests())
         {
             // An idle pool gets no probe, because the probe would wake one of its threads.
@@ -97,14 +100,15 @@ internal sealed class ThreadPoolMonitor : IThreadPoolWorkItem
                 ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
             }
 
+            // Only the planned time counts. This thread wakes late when the whole process is paused or lacks CPU time, which more threads cannot fix.
+            var passed = TimeSpan.FromMilliseconds(_isProbing ? ProbingPauseMs : IdlePauseMs);
 #pragma warning disable RS0030 // The timers of every clock need the pool.
-            Thread.Sleep(_isProbing ? ProbingPauseMs : IdlePauseMs);
+            Thread.Sleep(passed);
 #pragma warning restore RS0030
-            var (now, total) = (TimeProvider.System.GetTimestamp(), ThreadPool.CompletedWorkItemCount);
-            var passed = TimeProvider.System.GetElapsedTime(last, now) is var elapsed && elapsed < LookMax ? elapsed : LookMax;
+            var total = ThreadPool.CompletedWorkItemCount;
             delay = _isProbing ? delay + passed : TimeSpan.Zero;
             Look(passed, delay, total - completed, logger: null);
-            (last, completed) = (now, total);
+            completed = total;
         }
     }
 
@@ -125,7 +129,7 @@ internal sealed class ThreadPoolMonitor : IThreadPoolWorkItem
             ThreadPool.GetMaxThreads(out var most, out _);
             ThreadPool.GetAvailableThreads(out var available, out _);
             busy = most - available;
-            after = _rule.Choose(new(passed, delay, before, busy, ThreadPool.PendingWorkItemCount, completed), guest?.ExtraMax ?? 0);
+            after = _rule.Choose(new(passed, delay, before, busy, ThreadPool.PendingWorkItemCount, completed, IsOverloaded), guest?.ExtraMax ?? 0);
             if (after != before && !ThreadPool.SetMinThreads(after = Math.Min(after, most), ports)) after = before;
             _rule.OnSet(after);
 

@@ -1,4 +1,5 @@
 using Membership.Registry.Handling;
+using Membership.Registry.Throttling;
 
 namespace Membership.Registry.Tests.Limiting;
 
@@ -74,6 +75,36 @@ public sealed class LoadShedderTests
 
         foreach (var request in urgent[..90]) await ServeAsync(request, TimeSpan.Zero);
         Assert.Null((await yielding.EnterAsync(100, default)).Refusal);
+    }
+
+    [Fact]
+    public async Task Only_a_less_urgent_request_starts_behind_waiting_connections()
+    {
+        var pool = new Queue<IThreadPoolWorkItem>();
+        var arrivals = new Turnstile { Schedule = pool.Enqueue };
+        var yielding = new LoadShedder(permits: 10, RetryMax, _time, () => { }) { YieldsTo = _queue };
+        Assert.True(yielding.EnterAsync(100, default, arrivals: arrivals).AsTask().IsCompleted);
+        arrivals.OnCompleted(() => { });
+
+        var enrolment = yielding.EnterAsync(100, default, arrivals: arrivals).AsTask();
+        Assert.True(_queue.EnterAsync(100, default, arrivals: arrivals).AsTask().IsCompleted);
+        pool.Dequeue().Execute();
+        Assert.False(enrolment.IsCompleted);
+        pool.Dequeue().Execute();
+
+        Assert.Null((await enrolment).Refusal);
+    }
+
+    [Fact]
+    public void A_long_queue_signals_overload_before_it_rejects_anything()
+    {
+        var signals = 0;
+        var queue = new LoadShedder(permits: 1, RetryMax, _time, () => _reports++) { Overloaded = () => signals++ };
+        for (var i = 0; i < 6; i++) _ = queue.EnterAsync(int.MaxValue, default).AsTask();
+        Assert.Equal((1, 0), (signals, _reports));
+
+        _ = queue.EnterAsync(freeConnections: 0, default).AsTask();
+        Assert.Equal((2, 1), (signals, _reports));
     }
 
     [Fact]
