@@ -29,7 +29,9 @@ internal sealed class LoadShedder(int permits, TimeSpan retryMax, TimeProvider t
     // A short queue clears quickly after a cold start or a stall, although its pace so far is slow.
     private const int ShortQueuePerPermit = 4;
 
-    private static readonly TimeSpan PriorityWaitMax = TimeSpan.FromSeconds(1);
+    // A queue that yields keeps an eighth of its permits, because slow disks or links can keep the urgent requests slow for ever.
+    private const int YieldingDivisor = 8;
+
     private static readonly TimeSpan RetryMin = TimeSpan.FromSeconds(1);
 
     // A slower pace is due to an election or the JIT compiler, and does not last.
@@ -45,11 +47,17 @@ internal sealed class LoadShedder(int permits, TimeSpan retryMax, TimeProvider t
     private long _busySince = time.GetTimestamp();
     private long _started;
 
-    /// <summary>A more urgent queue. While it falls behind, this one admits nothing, because both need the same CPUs.</summary>
+    // When the latest permit was returned, and for how long it was held.
+    private (long At, TimeSpan Held) _latest;
+
+    /// <summary>A more urgent queue. While overload slows it down, this one admits only a few requests, because both need the same CPUs.</summary>
     public LoadShedder? YieldsTo { get; init; }
 
-    /// <summary>Called for each request that finds a long queue or is rejected. Tests replace it.</summary>
-    public Action Overloaded { get; init; } = ThreadPoolMonitor.Shared.ReportOverload;
+    /// <summary>The time in the queue, or with a permit, from which a request of <see cref="YieldsTo"/> counts as slow.</summary>
+    public TimeSpan YieldsAfter { get; init; } = TimeSpan.FromSeconds(2);
+
+    /// <summary>Raised by each request that finds a long queue or is rejected.</summary>
+    public OverloadSignal Overload { get; init; } = OverloadSignal.Shared;
 
     public int Queued => Volatile.Read(ref _queued);
 
@@ -71,16 +79,28 @@ internal sealed class LoadShedder(int permits, TimeSpan retryMax, TimeProvider t
 
     private ValueTask<Permit> AcquireAsync(int freeConnections, CancellationToken cancel, CancellationToken closed)
     {
-        if (YieldsTo?.ExpectsWaitOver(PriorityWaitMax) is true) return new(Reject());
+        if (MustYield()) return new(Reject());
         var lease = _limiter.AttemptAcquire();
         if (lease.IsAcquired) return new(Hold(lease));
         return TryEnqueue(freeConnections) ? WaitAsync(cancel, closed) : new(Reject());
     }
 
-    private static Permit Hold(RateLimitLease lease)
+    private bool MustYield() => Overload.IsRaised && YieldsTo?.IsSlowerThan(YieldsAfter) is true && Running * YieldingDivisor >= permits;
+
+    private bool IsSlowerThan(TimeSpan limit)
     {
+        lock (_sync) return ExpectsWaitOver(limit) || (_latest.Held > limit && time.GetElapsedTime(_latest.At) < WaitMax);
+    }
+
+    private Permit Hold(RateLimitLease lease)
+    {
+        var began = time.GetTimestamp();
         var permit = new Permit();
-        permit.Ended += lease.Dispose;
+        permit.Ended += () =>
+        {
+            lock (_sync) _latest = (time.GetTimestamp(), time.GetElapsedTime(began));
+            lease.Dispose();
+        };
         return permit;
     }
 
@@ -92,7 +112,7 @@ internal sealed class LoadShedder(int permits, TimeSpan retryMax, TimeProvider t
             if (_queued / QueuedPerFreeConnection >= freeConnections) return false;
             var isLong = _queued >= ShortQueuePerPermit * permits;
             if (isLong && ExpectsWaitOver(WaitMax)) return false;
-            if (isLong) Overloaded();
+            if (isLong) Overload.Raise();
             _queued++;
             return true;
         }
@@ -130,7 +150,7 @@ internal sealed class LoadShedder(int permits, TimeSpan retryMax, TimeProvider t
     private Permit Reject()
     {
         report();
-        Overloaded();
+        Overload.Raise();
         return new() { Refusal = new(Code.Overloaded) { RetryAfter = RetryMin + _retries.Add(default, MeasureInterval()) } };
     }
 
@@ -160,9 +180,15 @@ internal sealed class LoadShedders
     {
         var time = TimeProvider.System;
         SignedWithoutBody = new(128 * Cpus, WithinLease, time, () => report("signed requests without a body"));
-        SignedWithBody = new(128 * Cpus, WithinLease, time, () => report("signed requests with a body"));
+        SignedWithBody = new(128 * Cpus, WithinLease, time, () => report("signed requests with a body")) { YieldsTo = SignedWithoutBody };
         Streams = new(64 * Cpus, WithinLease, time, () => report("new peer streams")) { YieldsTo = SignedWithoutBody };
-        Enrolments = new(32 * Cpus, RetrySchedule.EnrolmentDelayMax, time, () => report("enrolments")) { YieldsTo = SignedWithoutBody };
+
+        // Enrolments yield first, because each one leads to all the other requests.
+        Enrolments = new(32 * Cpus, RetrySchedule.EnrolmentDelayMax, time, () => report("enrolments"))
+        {
+            YieldsTo = SignedWithoutBody,
+            YieldsAfter = TimeSpan.FromSeconds(1),
+        };
     }
 
     public LoadShedder Enrolments { get; }

@@ -63,7 +63,7 @@ internal sealed class StretchMonitor(ReplicaCluster cluster, DurableLog log, Pro
     }
 
     // Requests also pile up while there is no leader, which must not slow the election down.
-    private bool IsOverloaded() => cluster.Clock == TimeProvider.System && cluster.LeaderEndPoint is not null && ThreadPoolMonitor.Shared.IsOverloaded;
+    private bool IsOverloaded() => cluster.Clock == TimeProvider.System && cluster.LeaderEndPoint is not null && OverloadSignal.Shared.IsRaised;
 
     private long? FindSlowWriteMs(TimeSpan own, TimeSpan ofMajority) =>
         _rule.NeededFor(own) > cluster.Stretch && own >= SlowerDiskFactor * ofMajority ? (long)own.TotalMilliseconds : null;

@@ -22,7 +22,6 @@ internal sealed class ThreadPoolMonitor : IThreadPoolWorkItem
     private volatile bool _isProbing;
     private (TimeSpan Delay, long At) _longest;
     private long? _starvedAt;
-    private long _overloadedAt;
 
     private ThreadPoolMonitor()
     {
@@ -48,9 +47,6 @@ internal sealed class ThreadPoolMonitor : IThreadPoolWorkItem
             lock (_sync) return _starvedAt is { } at && IsRecent(at);
         }
     }
-
-    /// <summary>True when requests arrived faster than the process could serve them in the last seconds.</summary>
-    public bool IsOverloaded => Volatile.Read(ref _overloadedAt) is not 0 and var at && IsRecent(at);
 
     /// <inheritdoc cref="ThreadPoolRule.Added"/>
     public int Added
@@ -81,8 +77,6 @@ internal sealed class ThreadPoolMonitor : IThreadPoolWorkItem
             Look(TimeSpan.Zero, TimeSpan.Zero, completed: 0, logger);
         };
     }
-
-    public void ReportOverload() => Volatile.Write(ref _overloadedAt, TimeProvider.System.GetTimestamp());
 
     void IThreadPoolWorkItem.Execute() => _isProbing = false;
 
@@ -129,7 +123,8 @@ internal sealed class ThreadPoolMonitor : IThreadPoolWorkItem
             ThreadPool.GetMaxThreads(out var most, out _);
             ThreadPool.GetAvailableThreads(out var available, out _);
             busy = most - available;
-            after = _rule.Choose(new(passed, delay, before, busy, ThreadPool.PendingWorkItemCount, completed, IsOverloaded), guest?.ExtraMax ?? 0);
+            var look = new PoolLook(passed, delay, before, busy, ThreadPool.PendingWorkItemCount, completed, OverloadSignal.Shared.IsRaised);
+            after = _rule.Choose(look, guest?.ExtraMax ?? 0);
             if (after != before && !ThreadPool.SetMinThreads(after = Math.Min(after, most), ports)) after = before;
             _rule.OnSet(after);
 

@@ -7,7 +7,7 @@ namespace Membership.Replication.Telemetry;
 /// <param name="Busy">The threads that run work.</param>
 /// <param name="Pending">The work items that wait.</param>
 /// <param name="Completed">The work items that have ended since the previous observation.</param>
-/// <param name="IsOverloaded">See <see cref="ThreadPoolMonitor.IsOverloaded"/>.</param>
+/// <param name="IsOverloaded">See <see cref="OverloadSignal"/>.</param>
 internal readonly record struct PoolLook(TimeSpan Passed, TimeSpan Delay, int Minimum, int Busy, long Pending, long Completed, bool IsOverloaded = false);
 
 /// <summary>Chooses the minimum of the thread pool, so that blocked threads of the host do not delay heartbeats and votes. Not thread-safe.</summary>
@@ -28,6 +28,7 @@ internal sealed class ThreadPoolRule
     private int _own;
     private int _chosen;
     private TimeSpan _calm;
+    private int _step = StepMin;
 
     // The number of busy threads behind which work has waited for long; null while none has.
     private int? _blocked;
@@ -50,7 +51,8 @@ internal sealed class ThreadPoolRule
         var delayMax = look.IsOverloaded ? HarmfulDelay : DelayMax;
         var lacksThreads = look.Delay >= delayMax && look.Busy >= look.Minimum && look.Completed * BlockingItemMin < look.Busy * look.Passed;
         _calm = lacksThreads ? TimeSpan.Zero : _calm + look.Passed;
-        if (lacksThreads) _chosen = look.Busy + (int)Math.Clamp(look.Pending, 1, Math.Max(look.Busy, StepMin));
+        if (_calm >= HarmfulDelay) _step = StepMin;
+        if (lacksThreads) _chosen = look.Busy + TakeStep(look);
         else if (_calm >= CalmMin) _chosen = _own;
         _chosen = Math.Min(_chosen, _own + extraMax);
         _blocked = lacksThreads && look.Delay >= HarmfulDelay ? look.Busy : null;
@@ -59,4 +61,12 @@ internal sealed class ThreadPoolRule
 
     /// <summary>Records the minimum that the pool has accepted. A fixed minimum or a maximum of the host can keep it below the chosen one.</summary>
     public void OnSet(int minimum) => _chosen = minimum;
+
+    // The steps grow only while the shortage lasts. Otherwise every brief stall of a busy process would double its threads.
+    private int TakeStep(PoolLook look)
+    {
+        var step = Math.Min(_step, Math.Max(look.Busy, StepMin));
+        _step = 2 * step;
+        return (int)Math.Clamp(look.Pending, 1, step);
+    }
 }

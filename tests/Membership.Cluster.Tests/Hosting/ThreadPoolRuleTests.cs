@@ -36,6 +36,14 @@ public sealed class ThreadPoolRuleTests
     }
 
     [Fact]
+    public void Separate_brief_stalls_add_only_a_few_threads_each()
+    {
+        Assert.Equal(72, _rule.Choose(Blocked with { Busy = 64 }, 256));
+        _rule.Choose(new(TimeSpan.FromSeconds(1), TimeSpan.Zero, Minimum: 72, 0, 0, 0), 256);
+        Assert.Equal(80, _rule.Choose(Blocked with { Minimum = 72, Busy = 72 }, 256));
+    }
+
+    [Fact]
     public void Without_extra_threads_the_starvation_is_only_reported() => Assert.Equal((2, true), (_rule.Choose(Blocked, 0), _rule.IsStarved));
 
     [Fact]

@@ -1,5 +1,6 @@
 using Membership.Registry.Handling;
 using Membership.Registry.Throttling;
+using Membership.Replication.Telemetry;
 
 namespace Membership.Registry.Tests.Limiting;
 
@@ -12,7 +13,7 @@ public sealed class LoadShedderTests
     private readonly LoadShedder _queue;
     private int _reports;
 
-    public LoadShedderTests() => _queue = new(permits: 1, RetryMax, _time, () => Interlocked.Increment(ref _reports));
+    public LoadShedderTests() => _queue = new(permits: 1, RetryMax, _time, () => Interlocked.Increment(ref _reports)) { Overload = new(_time) };
 
     [Fact]
     public async Task A_burst_that_takes_a_few_seconds_is_served_in_order()
@@ -64,16 +65,31 @@ public sealed class LoadShedderTests
     }
 
     [Fact]
-    public async Task A_queue_admits_nothing_while_a_more_urgent_one_falls_behind()
+    public async Task A_queue_admits_few_requests_while_a_more_urgent_one_falls_behind()
     {
-        var yielding = new LoadShedder(permits: 10, RetryMax, _time, () => { }) { YieldsTo = _queue };
+        var yielding = NewYieldingQueue();
         var urgent = Enter(100);
-        Assert.Null((await yielding.EnterAsync(100, default)).Refusal);
 
-        _time.Advance(TimeSpan.FromSeconds(1));
+        _time.Advance(yielding.YieldsAfter);
+        Assert.Null((await yielding.EnterAsync(100, default)).Refusal);
         Assert.Equal(Code.Overloaded, (await yielding.EnterAsync(100, default)).Refusal?.Code);
 
         foreach (var request in urgent[..90]) await ServeAsync(request, TimeSpan.Zero);
+        Assert.Null((await yielding.EnterAsync(100, default)).Refusal);
+    }
+
+    [Fact]
+    public async Task A_slow_urgent_request_counts_only_briefly_and_under_overload()
+    {
+        var yielding = NewYieldingQueue();
+        using var running = await yielding.EnterAsync(100, default);
+        await ServeAsync(Enter(1)[0], 2 * yielding.YieldsAfter);
+        Assert.Null((await yielding.EnterAsync(100, default)).Refusal);
+
+        _queue.Overload.Raise();
+        Assert.Equal(Code.Overloaded, (await yielding.EnterAsync(100, default)).Refusal?.Code);
+
+        _time.Advance(LoadShedder.WaitMax);
         Assert.Null((await yielding.EnterAsync(100, default)).Refusal);
     }
 
@@ -82,7 +98,7 @@ public sealed class LoadShedderTests
     {
         var pool = new Queue<IThreadPoolWorkItem>();
         var arrivals = new Turnstile { Schedule = pool.Enqueue };
-        var yielding = new LoadShedder(permits: 10, RetryMax, _time, () => { }) { YieldsTo = _queue };
+        var yielding = NewYieldingQueue();
         Assert.True(yielding.EnterAsync(100, default, arrivals: arrivals).AsTask().IsCompleted);
         arrivals.OnCompleted(() => { });
 
@@ -98,13 +114,21 @@ public sealed class LoadShedderTests
     [Fact]
     public void A_long_queue_signals_overload_before_it_rejects_anything()
     {
-        var signals = 0;
-        var queue = new LoadShedder(permits: 1, RetryMax, _time, () => _reports++) { Overloaded = () => signals++ };
-        for (var i = 0; i < 6; i++) _ = queue.EnterAsync(int.MaxValue, default).AsTask();
-        Assert.Equal((1, 0), (signals, _reports));
+        Enter(5);
+        Assert.False(_queue.Overload.IsRaised);
 
-        _ = queue.EnterAsync(freeConnections: 0, default).AsTask();
-        Assert.Equal((2, 1), (signals, _reports));
+        Enter(1);
+        Assert.Equal((true, 0), (_queue.Overload.IsRaised, _reports));
+    }
+
+    [Fact]
+    public void A_rejection_signals_overload_for_a_while()
+    {
+        Enter(2, freeConnections: 0);
+        Assert.True(_queue.Overload.IsRaised);
+
+        _time.Advance(OverloadSignal.Memory);
+        Assert.False(_queue.Overload.IsRaised);
     }
 
     [Fact]
@@ -141,6 +165,8 @@ public sealed class LoadShedderTests
         _time.Advance(RetryMax);
         Assert.InRange((await Enter(1, freeConnections: 0)[0]).Refusal!.RetryAfter!.Value.TotalSeconds, 1, 2);
     }
+
+    private LoadShedder NewYieldingQueue() => new(permits: 8, RetryMax, _time, () => { }) { YieldsTo = _queue, Overload = _queue.Overload };
 
     private Task<Permit>[] Enter(int count, int freeConnections = int.MaxValue) =>
         [.. Enumerable.Range(0, count).Select(_ => _queue.EnterAsync(freeConnections, default).AsTask())];
