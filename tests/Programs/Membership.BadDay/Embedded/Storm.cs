@@ -28,13 +28,12 @@ internal sealed class Storm(SoakSettings settings, Hosts hosts, LoadBalancer bal
         await Task.WhenAll(hosts.All.Select(host => hosts.StartAsync(host, bootstrap: true)));
         _owner = await OtherCallers.RegisterAsync(hosts.Admin, 1);
         (await hosts.Admin.DeclareValueAsync(new(FleetHostProgram.Endpoint) { Readers = ValueAccess.Peers, Writers = ValueAccess.Holder })).Require();
-        await BootInOrderAsync("warm-up", await CreateFleetAsync(settings.StormNodes / 4, settings.Lease));
+        var coldCapacity = await BootInOrderAsync("cold capacity", await CreateFleetAsync(settings.StormNodes / 4, settings.Lease));
         StormMachine[] fleet = [];
-        var capacity = 0.0;
         foreach (var factor in settings.Factors.Split(',').Select(int.Parse))
         {
             if (IsMeasured) await report.WaitForIdleHostsAsync();
-            capacity = await BootInOrderAsync("capacity", await CreateFleetAsync(settings.StormNodes / 3, settings.Lease));
+            var capacity = await BootInOrderAsync("capacity", await CreateFleetAsync(settings.StormNodes / 3, settings.Lease));
             fleet = await CreateFleetAsync(settings.StormNodes, settings.Lease);
             var goodput = await OfferAsync($"{factor} x capacity", fleet, await StartRunningMachinesAsync(), capacity, factor);
             if (IsMeasured && !settings.OneAddress && goodput < GoodputMin) report.Fail("enrolments collapsed under overload");
@@ -43,7 +42,7 @@ internal sealed class Storm(SoakSettings settings, Hosts hosts, LoadBalancer bal
 
         var running = await StartRunningMachinesAsync();
         await hosts.CutPowerAsync();
-        await OfferAsync("10 x, cold hosts", fleet, running, capacity, factor: 10);
+        await OfferAsync("10 x, cold hosts", fleet, running, coldCapacity, factor: 10);
         await hosts.WaitForEqualStatesAsync();
     }
 
