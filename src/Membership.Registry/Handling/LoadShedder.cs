@@ -67,13 +67,18 @@ internal sealed class LoadShedder(int permits, TimeSpan retryMax, TimeProvider t
     /// <param name="freeConnections">The number of further connections that the replica would accept.</param>
     /// <param name="cancel">Drops the request from the queue. The result is then a rejection.</param>
     /// <param name="closed">The same, for the request's connection.</param>
-    /// <param name="arrivals">The connections whose first request has not been read yet.</param>
-    public async ValueTask<Permit> EnterAsync(int freeConnections, CancellationToken cancel, CancellationToken closed = default, Turnstile? arrivals = null)
+    /// <param name="connection">The request's connection, if it is counted.</param>
+    public async ValueTask<Permit> EnterAsync(int freeConnections, CancellationToken cancel, CancellationToken closed = default, SourceLease? connection = null)
     {
-        var permit = await AcquireAsync(freeConnections, cancel, closed).ConfigureAwait(false);
+        var acquiring = AcquireAsync(freeConnections, cancel, closed);
+        if (YieldsTo is null || connection is null) return await acquiring.ConfigureAwait(false);
 
-        // Any new connection may bring a renewal or a kick, so less urgent work starts behind them.
-        if (permit.Refusal is null && YieldsTo is not null && arrivals is { HasBacklog: true }) await arrivals;
+        // Any new connection may bring a renewal or a kick, so less urgent work makes room for them and starts behind them.
+        var isQueued = !acquiring.IsCompleted;
+        if (isQueued) connection.SetQueued(true);
+        var permit = await acquiring.ConfigureAwait(false);
+        if (isQueued) connection.SetQueued(false);
+        if (permit.Refusal is null && connection.Arrivals.HasBacklog) await connection.Arrivals;
         return permit;
     }
 

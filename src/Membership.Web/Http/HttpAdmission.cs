@@ -82,10 +82,13 @@ internal sealed class HttpAdmission
     {
         // The queue also limits the memory of requests that do not count as connections.
         var free = LeaseOf(context)?.FreeConnections ?? Limits.Options.ConnectionsMax - queue.Queued;
-        var permit = await queue.EnterAsync(free, context.RequestAborted, arrivals: Limits.Sources.Arrivals);
 
-        // The idle connections of a waiting fleet would keep other clients out. An HTTP/2 connection can be shared with requests that were admitted.
-        if (permit.Refusal is not null && HttpProtocol.IsHttp11(context.Request.Protocol)) context.Response.Headers.Connection = "close";
+        // An HTTP/2 connection can be shared with requests that were admitted.
+        var isExclusive = HttpProtocol.IsHttp11(context.Request.Protocol) || HttpProtocol.IsHttp10(context.Request.Protocol);
+        var permit = await queue.EnterAsync(free, context.RequestAborted, connection: isExclusive ? context.Features.Get<SourceLease>() : null);
+
+        // The idle connections of a waiting fleet would keep other clients out.
+        if (permit.Refusal is not null && isExclusive) context.Response.Headers.Connection = "close";
         return permit;
     }
 

@@ -1,3 +1,4 @@
+using System.Net;
 using Membership.Registry.Handling;
 using Membership.Registry.Throttling;
 using Membership.Replication.Telemetry;
@@ -97,18 +98,43 @@ public sealed class LoadShedderTests
     public async Task Only_a_less_urgent_request_starts_behind_waiting_connections()
     {
         var pool = new Queue<IThreadPoolWorkItem>();
-        var arrivals = new Turnstile { Schedule = pool.Enqueue };
+        var limits = new SourceLimits(new() { EndPoint = new(IPAddress.Loopback, 0) }, _time);
+        limits.Arrivals.Schedule = pool.Enqueue;
+        Assert.True(limits.TryConnect(IPAddress.Loopback, out var connection));
         var yielding = NewYieldingQueue();
-        Assert.True(yielding.EnterAsync(100, default, arrivals: arrivals).AsTask().IsCompleted);
-        arrivals.OnCompleted(() => { });
+        Assert.True(yielding.EnterAsync(100, default, connection: connection).AsTask().IsCompleted);
+        limits.Arrivals.OnCompleted(() => { });
 
-        var enrolment = yielding.EnterAsync(100, default, arrivals: arrivals).AsTask();
-        Assert.True(_queue.EnterAsync(100, default, arrivals: arrivals).AsTask().IsCompleted);
+        var enrolment = yielding.EnterAsync(100, default, connection: connection).AsTask();
+        Assert.True(_queue.EnterAsync(100, default, connection: connection).AsTask().IsCompleted);
         pool.Dequeue().Execute();
         Assert.False(enrolment.IsCompleted);
         pool.Dequeue().Execute();
 
         Assert.Null((await enrolment).Refusal);
+    }
+
+    [Theory]
+    [InlineData(12, 100)]
+    [InlineData(100, 12)]
+    public async Task Only_queued_requests_that_yield_make_room_for_new_connections(int inTotal, int perSource)
+    {
+        var limits = new SourceLimits(new() { EndPoint = new(IPAddress.Loopback, 0), ConnectionsMax = inTotal, ConnectionsPerSourceMax = perSource }, _time);
+        var yielding = NewYieldingQueue();
+        var evicted = new List<int>();
+        using var running = await Enter(1)[0];
+        var requests = Enumerable.Range(0, 12).Select(number =>
+        {
+            Assert.True(limits.TryConnect(IPAddress.Loopback, out var connection, () => evicted.Add(number)));
+            return (number < 11 ? yielding : _queue).EnterAsync(100, default, connection: connection).AsTask();
+        }).ToArray();
+        await ServeAsync(requests[0], TimeSpan.Zero);
+        await requests[8];
+
+        var admitted = Enumerable.Range(0, 3).Count(attempt => limits.TryConnect(IPAddress.Loopback, out _));
+
+        Assert.Equal(2, admitted);
+        Assert.Equal([10, 9], evicted);
     }
 
     [Fact]
