@@ -67,7 +67,7 @@ internal sealed class LoadShedder(int permits, TimeSpan retryMax, TimeProvider t
     /// <param name="freeConnections">The number of further connections that the replica would accept.</param>
     /// <param name="cancel">Drops the request from the queue. The result is then a rejection.</param>
     /// <param name="closed">The same, for the request's connection.</param>
-    /// <param name="connection">The request's connection, if it is counted.</param>
+    /// <param name="connection">The request's connection, if it may be evicted. Evicting a command would make its outcome unknown to the client.</param>
     public async ValueTask<Permit> EnterAsync(int freeConnections, CancellationToken cancel, CancellationToken closed = default, SourceLease? connection = null)
     {
         var acquiring = AcquireAsync(freeConnections, cancel, closed);
