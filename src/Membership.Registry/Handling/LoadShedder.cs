@@ -67,10 +67,18 @@ internal sealed class LoadShedder(int permits, TimeSpan retryMax, TimeProvider t
     /// <param name="freeConnections">The number of further connections that the replica would accept.</param>
     /// <param name="cancel">Drops the request from the queue. The result is then a rejection.</param>
     /// <param name="closed">The same, for the request's connection.</param>
-    /// <param name="connection">The request's connection, if it may be evicted. Evicting a command would make its outcome unknown to the client.</param>
-    public async ValueTask<Permit> EnterAsync(int freeConnections, CancellationToken cancel, CancellationToken closed = default, SourceLease? connection = null)
+    public ValueTask<Permit> EnterAsync(int freeConnections, CancellationToken cancel, CancellationToken closed = default)
     {
-        var acquiring = AcquireAsync(freeConnections, cancel, closed);
+        if (MustYield()) return new(Reject());
+        var lease = _limiter.AttemptAcquire();
+        if (lease.IsAcquired) return new(Hold(lease));
+        return TryEnqueue(freeConnections) ? WaitAsync(cancel, closed) : new(Reject());
+    }
+
+    /// <summary>Waits for a permit on a connection that may be evicted meanwhile. A command does not use this, because its outcome would be unknown.</summary>
+    public async ValueTask<Permit> EnterAsync(int freeConnections, SourceLease? connection, CancellationToken cancel)
+    {
+        var acquiring = EnterAsync(freeConnections, cancel);
         if (YieldsTo is null || connection is null) return await acquiring.ConfigureAwait(false);
 
         // Any new connection may bring a renewal or a kick, so less urgent work makes room for them and starts behind them.
@@ -80,14 +88,6 @@ internal sealed class LoadShedder(int permits, TimeSpan retryMax, TimeProvider t
         if (isQueued) connection.SetQueued(false);
         if (permit.Refusal is null && connection.Arrivals.HasBacklog) await connection.Arrivals;
         return permit;
-    }
-
-    private ValueTask<Permit> AcquireAsync(int freeConnections, CancellationToken cancel, CancellationToken closed)
-    {
-        if (MustYield()) return new(Reject());
-        var lease = _limiter.AttemptAcquire();
-        if (lease.IsAcquired) return new(Hold(lease));
-        return TryEnqueue(freeConnections) ? WaitAsync(cancel, closed) : new(Reject());
     }
 
     private bool MustYield() => Overload.IsRaised && YieldsTo?.IsSlowerThan(YieldsAfter) is true && Running * YieldingDivisor >= permits;

@@ -85,7 +85,7 @@ internal sealed class HttpAdmission
 
         // An HTTP/2 connection can be shared with requests that were admitted.
         var isExclusive = HttpProtocol.IsHttp11(context.Request.Protocol) || HttpProtocol.IsHttp10(context.Request.Protocol);
-        var permit = await queue.EnterAsync(free, context.RequestAborted, connection: isExclusive ? context.Features.Get<SourceLease>() : null);
+        var permit = await queue.EnterAsync(free, isExclusive ? context.Features.Get<SourceLease>() : null, context.RequestAborted);
 
         // The idle connections of a waiting fleet would keep other clients out.
         if (permit.Refusal is not null && isExclusive) context.Response.Headers.Connection = "close";

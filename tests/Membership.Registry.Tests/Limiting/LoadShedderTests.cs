@@ -102,11 +102,11 @@ public sealed class LoadShedderTests
         limits.Arrivals.Schedule = pool.Enqueue;
         Assert.True(limits.TryConnect(IPAddress.Loopback, out var connection));
         var yielding = NewYieldingQueue();
-        Assert.True(yielding.EnterAsync(100, default, connection: connection).AsTask().IsCompleted);
+        Assert.True(yielding.EnterAsync(100, connection, default).AsTask().IsCompleted);
         limits.Arrivals.OnCompleted(() => { });
 
-        var enrolment = yielding.EnterAsync(100, default, connection: connection).AsTask();
-        Assert.True(_queue.EnterAsync(100, default, connection: connection).AsTask().IsCompleted);
+        var enrolment = yielding.EnterAsync(100, connection, default).AsTask();
+        Assert.True(_queue.EnterAsync(100, connection, default).AsTask().IsCompleted);
         pool.Dequeue().Execute();
         Assert.False(enrolment.IsCompleted);
         pool.Dequeue().Execute();
@@ -126,7 +126,7 @@ public sealed class LoadShedderTests
         var requests = Enumerable.Range(0, 12).Select(number =>
         {
             Assert.True(limits.TryConnect(IPAddress.Loopback, out var connection, () => evicted.Add(number)));
-            return (number < 11 ? yielding : _queue).EnterAsync(100, default, connection: connection).AsTask();
+            return (number < 11 ? yielding : _queue).EnterAsync(100, connection, default).AsTask();
         }).ToArray();
         await ServeAsync(requests[0], TimeSpan.Zero);
         await requests[8];
