@@ -92,7 +92,7 @@ public sealed class NumberTests
             events.GroupBy(happened => happened.RequestId),
             request => Assert.Equal(["node.registered", "value.set"], request.Select(happened => happened.Action)));
 
-        async Task<uint> EnrolAsync(int machine)
+        async Task<uint> EnrolAsync(int machine, int retries = 3)
         {
             var enrolment = Enrolment.Create(keys[machine], joinKey.Require().Key, cluster.Topology.ClusterId, cluster.Time.GetUtcNow());
             using var request = new HttpRequestMessage(HttpMethod.Post, "/enrol") { Content = JsonContent.Create(enrolment) };
@@ -100,10 +100,10 @@ public sealed class NumberTests
             using var answer = await http.SendAsync(request);
 
             // A slow machine sheds a part of the burst.
-            if ((await answer.Content.ReadAsStringAsync()).Contains("\"overloaded\"", StringComparison.Ordinal))
+            if (retries > 0 && (await answer.Content.ReadAsStringAsync()).Contains("\"overloaded\"", StringComparison.Ordinal))
             {
                 await Task.Delay(answer.Headers.RetryAfter!.Delta!.Value);
-                return await EnrolAsync(machine);
+                return await EnrolAsync(machine, retries - 1);
             }
 
             Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
