@@ -32,6 +32,9 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
     public bool CallsLeader =>
         _leader is not { } leader || (_ticksWithoutAnswer * Period <= Patience + TransferTime.Of(leader.BatchBytes) && !leader.LostBatch.Counts);
 
+    /// <summary>True when the last known leader no longer listens.</summary>
+    public bool LeaderIsDown => _leader is { IsDown: true };
+
     /// <summary>True when entries wait, and this replica has applied none of them for too long.</summary>
     public bool StandsStill => _ticksWithoutApplying * Period > Patience || IsStuck;
 

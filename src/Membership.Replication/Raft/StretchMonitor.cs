@@ -41,7 +41,8 @@ internal sealed class StretchMonitor(ReplicaCluster cluster, DurableLog log, Pro
         _rule.LookAtDisks(Progress.Period, flush, hasLeader);
         var pause = TakePause();
         _rule.LookAtPauses(Progress.Period, pause);
-        _rule.LookAtLoad(Progress.Period, IsOverloaded());
+        if (progress.LeaderIsDown) _rule.ForgetLoad();
+        else _rule.LookAtLoad(Progress.Period, IsOverloaded());
 
         // The factor rises in many small steps during a slow write. Those that pass a power of two are logged, even if failed elections raised it first.
         if (int.Log2(_rule.ForDisks) > int.Log2(forDisks)) logger.TimeoutsFollowDisks((long)flush.TotalMilliseconds, _rule.Stretch);
@@ -63,7 +64,7 @@ internal sealed class StretchMonitor(ReplicaCluster cluster, DurableLog log, Pro
     }
 
     // Requests also pile up while there is no leader, which must not slow the election down.
-    private bool IsOverloaded() => cluster.Clock == TimeProvider.System && cluster.LeaderEndPoint is not null && OverloadSignal.Shared.IsRaised;
+    private bool IsOverloaded() => cluster.LeaderEndPoint is not null && cluster.Overload.IsRaised;
 
     private long? FindSlowWriteMs(TimeSpan own, TimeSpan ofMajority) =>
         _rule.NeededFor(own) > cluster.Stretch && own >= SlowerDiskFactor * ofMajority ? (long)own.TotalMilliseconds : null;

@@ -121,8 +121,11 @@ internal sealed class StretchRule(MembershipReplicaOptions options)
     {
         _withoutOverload = isOverloaded ? TimeSpan.Zero : _withoutOverload + passed;
         if (isOverloaded) ForOverload = (int)Math.Min(Math.Ceiling(OverloadTimeoutMs / options.ElectionTimeoutMinMs), Max);
-        if (_withoutOverload >= CalmMin) ForOverload = 1;
+        if (_withoutOverload >= CalmMin) ForgetLoad();
     }
+
+    /// <summary>Resets the factor for overload, which only serves to keep a running leader.</summary>
+    public void ForgetLoad() => ForOverload = 1;
 
     /// <summary>Returns the factor that writes of this length need.</summary>
     public double NeededFor(TimeSpan flush) => WritesPerTimeout * (flush / options.RequestTimeout);

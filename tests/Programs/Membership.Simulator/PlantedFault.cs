@@ -66,6 +66,7 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         ],
         ["TimeoutSchedules"] =
         [
+            new("overloaded voters wait for a leader that has exited", Raft + "StretchMonitor.cs", "progress.LeaderIsDown", "!ON && ..."),
             new("the timeouts ignore failed elections", Raft + "StretchRule.cs", "|| Stretch >= Max", "|| ON ..."),
             new("the timeouts ignore won pre-votes", Raft + "StretchMonitor.cs", "cluster.SinceWonPreVote <= progress.Patience", "(!ON && ...)"),
             new("a starting voter counts as an answer", Raft + "PeerExchange.cs", "report.Status.IsClosed", "!ON && ..."),

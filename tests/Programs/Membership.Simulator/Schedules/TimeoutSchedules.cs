@@ -16,6 +16,7 @@ internal static class TimeoutSchedules
         new("a voter whose only peer is still starting keeps them", KeepBesideStartingAsync),
         new("a candidate that does not know the slow disks of the others does not keep them from a leader", OutrunSlowVotersAsync),
         new("voters with slow peer channels replace a lost leader", ReplaceOverSlowChannelsAsync),
+        new("overloaded voters wait for a silent leader, but not for one that has exited", ReplaceUnderOverloadAsync),
         new("a leader whose followers become silent one by one steps down in time", StepDownInTimeAsync),
         new("an isolated leader sends clients elsewhere long before their limit", RefuseEarlyAsync),
         new("a reader that is cut off after the report of a commit sends the client elsewhere", RefuseAtReaderAsync),
@@ -94,6 +95,33 @@ internal static class TimeoutSchedules
         leader.Crash();
         await stage.UntilAsync(() => followers.Any(Leads), "a voter leads", timeouts: 50);
         await stage.ChangeAsync(followers.First(Leads));
+    }
+
+    // The second round shows that a restarted replica no longer counts as down.
+    private static async Task ReplaceUnderOverloadAsync(Stage stage)
+    {
+        stage.RemoveJitter();
+        var (leader, followers) = await stage.FoundAsync(3);
+        for (var round = 0; round < 2; round++)
+        {
+            var term = TermOf(leader);
+            foreach (var machine in stage.Voters) machine.Life!.Engine!.Cluster.Overload.Raise();
+            await stage.KeepLeaderAsync(leader, term);
+            stage.Separate(leader);
+            await stage.KeepAsync(() => Leads(leader) && TermOf(stage.Voters) == term, "the silent leader stays", timeouts: 3);
+            stage.Mend();
+            await stage.ServeAsync(stage.Voters);
+
+            stage.Candidacies.Clear();
+            leader.Crash();
+            await stage.UntilAsync(() => followers.Any(stage.HasAsked), "a follower stands for election", timeouts: 3);
+            var successor = await stage.ServeAsync(followers);
+            await leader.StartAsync();
+            await stage.ServeAsync(stage.Voters);
+            await stage.KeepLeaderAsync(successor, TermOf(successor));
+            await successor.Life!.Replica.TransferLeadershipAsync(leader.Id);
+            await stage.ServeAsync(stage.Voters);
+        }
     }
 
     // Each change sends a request to the silent follower. The leader must not wait for these requests one after another.
