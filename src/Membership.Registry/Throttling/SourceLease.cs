@@ -1,3 +1,5 @@
+using Membership.Replication.Telemetry;
+
 namespace Membership.Registry.Throttling;
 
 /// <summary>The share of one connection in the limits of its source. It must be disposed when the connection ends.</summary>
@@ -7,6 +9,7 @@ internal sealed class SourceLease(SourceLimits limits, SourceUse use, long opene
     public SourceUse Use => use;
 
     /// <summary>The number of further connections that this source could open.</summary>
+    /// <remarks>Open connections count only against a limit that was recently exceeded, so that a bounded pool can use all of its connections.</remarks>
     public int FreeConnections => limits.CountFree(use);
 
     /// <inheritdoc cref="SourceLimits.Arrivals"/>
@@ -71,6 +74,9 @@ internal sealed class SourceUse(Payer source)
 
     /// <summary>The number of connections.</summary>
     public int Connections { get; set; }
+
+    /// <summary>Raised when the source tries to exceed its connection limit; null until then.</summary>
+    public OverloadSignal? Exceeded { get; set; }
 
     /// <summary>The number of further connections in the <see cref="HealthReserve"/>.</summary>
     public int InReserve { get; set; }

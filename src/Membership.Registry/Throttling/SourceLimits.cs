@@ -1,5 +1,6 @@
 using System.Net;
 using Membership.Registry.Wire;
+using Membership.Replication.Telemetry;
 
 namespace Membership.Registry.Throttling;
 
@@ -26,6 +27,7 @@ internal sealed class SourceLimits(WireOptions options, TimeProvider? time = nul
     // The other connections, except those of admins. They leave an eighth of the places, so that an admin always finds a free or a spare one.
     private readonly Shares<Payer> _kept = new(KeptMax(options));
     private readonly HealthReserve _reserve = new(time ?? TimeProvider.System);
+    private readonly OverloadSignal _exceeded = new(time ?? TimeProvider.System);
     private int _connections;
 
     /// <summary>The largest number of requests of one source at a time.</summary>
@@ -56,6 +58,8 @@ internal sealed class SourceLimits(WireOptions options, TimeProvider? time = nul
         {
             var use = _connected.GetValueOrDefault(source) ?? new(source);
             limit = FindReachedLimit(use);
+            if (limit is nameof(options.ConnectionsMax)) _exceeded.Raise();
+            if (limit is nameof(options.ConnectionsPerSourceMax)) (use.Exceeded ??= new(_time)).Raise();
             if (limit is not null) victim = FindSpare(use) ?? FindQueued(use);
             if (limit is null || victim is not null) lease = Connect(use, evict);
             else if (mayUseReserve && _reserve.HasRoom(use, out victim)) lease = ConnectInReserve(use, evict);
@@ -68,7 +72,11 @@ internal sealed class SourceLimits(WireOptions options, TimeProvider? time = nul
     }
 
     /// <inheritdoc cref="SourceLease.FreeConnections"/>
-    internal int CountFree(SourceUse use) => Math.Min(options.ConnectionsMax - Connections, options.ConnectionsPerSourceMax - use.Connections);
+    internal int CountFree(SourceUse use)
+    {
+        var free = _exceeded.IsRaised ? options.ConnectionsMax - Connections : options.ConnectionsMax;
+        return use.Exceeded is { IsRaised: true } ? Math.Min(free, options.ConnectionsPerSourceMax - use.Connections) : free;
+    }
 
     /// <summary>Logs that a source has too many unanswered requests.</summary>
     internal void ReportRequests(SourceUse use) => report?.Invoke(nameof(options.InFlightPerSourceMax), use.Source.Source);

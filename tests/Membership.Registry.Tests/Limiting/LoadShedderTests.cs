@@ -119,7 +119,7 @@ public sealed class LoadShedderTests
     [InlineData(100, 12)]
     public async Task Only_queued_requests_that_yield_make_room_for_new_connections(int inTotal, int perSource)
     {
-        var limits = new SourceLimits(new() { EndPoint = new(IPAddress.Loopback, 0), ConnectionsMax = inTotal, ConnectionsPerSourceMax = perSource }, _time);
+        var limits = NewLimits(inTotal, perSource);
         var yielding = NewYieldingQueue();
         var evicted = new List<int>();
         using var running = await Enter(1)[0];
@@ -165,6 +165,34 @@ public sealed class LoadShedderTests
         Assert.Equal(300, _queue.Queued);
     }
 
+    [Theory]
+    [InlineData(1, 200, 10_000)]
+    [InlineData(100, 2, 10_000)]
+    [InlineData(4, 50, 200)]
+    public void A_burst_within_the_connection_limits_is_queued(int sources, int perSource, int total)
+    {
+        var limits = NewLimits(total, perSource);
+
+        for (var i = 0; i < sources * perSource; i++) Enter(1, Connect(limits, i % sources)!.FreeConnections);
+
+        Assert.Equal((0, (sources * perSource) - 1), (_reports, _queue.Queued));
+    }
+
+    [Theory]
+    [InlineData(0, 3)]
+    [InlineData(2, 0)]
+    public void An_exceeded_connection_limit_restricts_its_own_sources_for_a_while(int excessSource, int freeForOther)
+    {
+        var limits = NewLimits(total: 3, perSource: 2);
+        var (busy, other, _) = (Connect(limits, 0)!, Connect(limits, 1)!, Connect(limits, 0));
+
+        Assert.Null(Connect(limits, excessSource));
+        Assert.Equal((0, freeForOther), (busy.FreeConnections, other.FreeConnections));
+
+        _time.Advance(OverloadSignal.Memory);
+        Assert.Equal((3, 3), (busy.FreeConnections, other.FreeConnections));
+    }
+
     [Fact]
     public async Task A_request_leaves_the_queue_when_it_is_cancelled_or_times_out()
     {
@@ -191,6 +219,11 @@ public sealed class LoadShedderTests
         _time.Advance(RetryMax);
         Assert.InRange((await Enter(1, freeConnections: 0)[0]).Refusal!.RetryAfter!.Value.TotalSeconds, 1, 2);
     }
+
+    private static SourceLease? Connect(SourceLimits limits, int source) => limits.TryConnect(new([10, 0, 0, (byte)source]), out var lease) ? lease : null;
+
+    private SourceLimits NewLimits(int total, int perSource) =>
+        new(new() { EndPoint = new(IPAddress.Loopback, 0), ConnectionsMax = total, ConnectionsPerSourceMax = perSource }, _time);
 
     private LoadShedder NewYieldingQueue() => new(permits: 8, RetryMax, _time, () => { }) { YieldsTo = _queue, Overload = _queue.Overload };
 
