@@ -16,9 +16,14 @@ internal sealed class BarePeerStream : IDisposable
     private const int HeaderBytes = 4;
     private const int EdgeBytes = 96;
 
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+
     private readonly Socket _socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
     private readonly TaskCompletionSource _listed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _isInList;
+
+    /// <summary>How often the request is sent again when the replica is unavailable, for example during an election.</summary>
+    public int RetriesMax { get; init; }
 
     /// <summary>True to search each list for the ids of its peers.</summary>
     public bool AddsIds { get; init; }
@@ -40,23 +45,29 @@ internal sealed class BarePeerStream : IDisposable
         BinaryPrimitives.WriteInt32BigEndian(frame, content.Length);
         Encoding.UTF8.GetBytes(content, frame.AsSpan(HeaderBytes));
         await _socket.SendAsync(frame);
-        await await Task.WhenAny(_listed.Task, Arrivals.Reading = ReadAsync());
+        await await Task.WhenAny(_listed.Task, Arrivals.Reading = ReadAsync(frame));
     }
 
     public void Dispose() => _socket.Dispose();
 
-    private async Task ReadAsync()
+    private async Task ReadAsync(byte[] request)
     {
         await using var stream = new BufferedStream(new NetworkStream(_socket), 8 << 10);
         var header = new byte[HeaderBytes];
+        var retries = 0;
         while (true)
         {
             await stream.ReadExactlyAsync(header);
             var length = BinaryPrimitives.ReadInt32BigEndian(header);
             var content = System.Buffers.ArrayPool<byte>.Shared.Rent(length);
             await stream.ReadExactlyAsync(content.AsMemory(0, length));
-            Take(content.AsSpan(0, length));
+            var mustRetry = retries < RetriesMax && content.AsSpan(0, length).EndsWith("\"code\":\"unavailable\"}"u8);
+            if (!mustRetry) Take(content.AsSpan(0, length));
             System.Buffers.ArrayPool<byte>.Shared.Return(content);
+            if (!mustRetry) continue;
+            retries++;
+            await Task.Delay(RetryDelay);
+            await _socket.SendAsync(request);
         }
     }
 

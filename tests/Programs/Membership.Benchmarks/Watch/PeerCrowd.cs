@@ -57,9 +57,10 @@ internal sealed class PeerCrowd(int[] ports, int leaderPort) : IAsyncDisposable
 
     /// <summary>Opens the missing streams, and returns when each has its list.</summary>
     /// <param name="atOnce">The number of streams that wait for their lists at the same time.</param>
-    public Task OpenAsync(int atOnce = OpenedAtOnce) => Parallel.ForEachAsync(
+    /// <param name="retriesMax">See <see cref="BarePeerStream.RetriesMax"/>.</param>
+    public Task OpenAsync(int atOnce = OpenedAtOnce, int retriesMax = 0) => Parallel.ForEachAsync(
         _networks.SelectMany(members => members)
-            .Where(node => !_streams.ContainsKey(node) && _streams.TryAdd(node, new() { AddsIds = _rules is not null })).ToList(),
+            .Where(node => !_streams.ContainsKey(node) && _streams.TryAdd(node, new() { AddsIds = _rules is not null, RetriesMax = retriesMax })).ToList(),
         new ParallelOptions { MaxDegreeOfParallelism = atOnce },
         async (node, _) => await _streams[node].OpenAsync(ports[node.Value % ports.Length], node));
 

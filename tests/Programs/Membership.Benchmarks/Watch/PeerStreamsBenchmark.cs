@@ -108,7 +108,7 @@ internal static class PeerStreamsBenchmark
         while (seconds.Count <= options.Rounds(full: 5, quick: 1))
         {
             var clock = Stopwatch.StartNew();
-            await crowd.OpenAsync(atOnce: size);
+            await crowd.OpenAsync(atOnce: size, retriesMax: 10);
             seconds.Add(clock.Elapsed.TotalSeconds);
             crowd.Close();
         }
