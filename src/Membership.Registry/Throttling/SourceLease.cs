@@ -9,7 +9,7 @@ internal sealed class SourceLease(SourceLimits limits, SourceUse use, long opene
     public SourceUse Use => use;
 
     /// <summary>The number of further connections that this source could open.</summary>
-    /// <remarks>Open connections count only against a limit that was recently exceeded, so that a bounded pool can use all of its connections.</remarks>
+    /// <remarks>Open connections count only under overload or against a recently exceeded limit, so that a bounded pool can use all of them.</remarks>
     public int FreeConnections => limits.CountFree(use);
 
     /// <inheritdoc cref="SourceLimits.Arrivals"/>

@@ -33,6 +33,9 @@ internal sealed class SourceLimits(WireOptions options, TimeProvider? time = nul
     /// <summary>The largest number of requests of one source at a time.</summary>
     public int RequestsMax => options.InFlightPerSourceMax;
 
+    /// <summary>Announces a storm before it reaches a connection limit.</summary>
+    public OverloadSignal Overload { get; init; } = OverloadSignal.Shared;
+
     /// <summary>A counted connection waits here before its TLS handshake and first request.</summary>
     public Turnstile Arrivals { get; } = new();
 
@@ -74,8 +77,9 @@ internal sealed class SourceLimits(WireOptions options, TimeProvider? time = nul
     /// <inheritdoc cref="SourceLease.FreeConnections"/>
     internal int CountFree(SourceUse use)
     {
-        var free = _exceeded.IsRaised ? options.ConnectionsMax - Connections : options.ConnectionsMax;
-        return use.Exceeded is { IsRaised: true } ? Math.Min(free, options.ConnectionsPerSourceMax - use.Connections) : free;
+        var isOverloaded = Overload.IsRaised;
+        var free = isOverloaded || _exceeded.IsRaised ? options.ConnectionsMax - Connections : options.ConnectionsMax;
+        return isOverloaded || use.Exceeded is { IsRaised: true } ? Math.Min(free, options.ConnectionsPerSourceMax - use.Connections) : free;
     }
 
     /// <summary>Logs that a source has too many unanswered requests.</summary>

@@ -160,16 +160,18 @@ public sealed class LoadShedderTests
     [Fact]
     public void The_queue_leaves_a_quarter_of_the_connections_free()
     {
-        for (var i = 0; i < 400; i++) Enter(1, freeConnections: 400 - _queue.Queued);
+        var limits = NewLimits(total: 10_000, perSource: 402);
+
+        while (_reports == 0) Enter(1, Connect(limits, 0)!.FreeConnections);
 
         Assert.Equal(300, _queue.Queued);
     }
 
     [Theory]
-    [InlineData(1, 200, 10_000)]
-    [InlineData(100, 2, 10_000)]
-    [InlineData(4, 50, 200)]
-    public void A_burst_within_the_connection_limits_is_queued(int sources, int perSource, int total)
+    [InlineData(1, 4, 10_000)]
+    [InlineData(4, 1, 10_000)]
+    [InlineData(2, 2, 4)]
+    public void A_short_burst_within_the_connection_limits_is_queued(int sources, int perSource, int total)
     {
         var limits = NewLimits(total, perSource);
 
@@ -223,7 +225,7 @@ public sealed class LoadShedderTests
     private static SourceLease? Connect(SourceLimits limits, int source) => limits.TryConnect(new([10, 0, 0, (byte)source]), out var lease) ? lease : null;
 
     private SourceLimits NewLimits(int total, int perSource) =>
-        new(new() { EndPoint = new(IPAddress.Loopback, 0), ConnectionsMax = total, ConnectionsPerSourceMax = perSource }, _time);
+        new(new() { EndPoint = new(IPAddress.Loopback, 0), ConnectionsMax = total, ConnectionsPerSourceMax = perSource }, _time) { Overload = _queue.Overload };
 
     private LoadShedder NewYieldingQueue() => new(permits: 8, RetryMax, _time, () => { }) { YieldsTo = _queue, Overload = _queue.Overload };
 
