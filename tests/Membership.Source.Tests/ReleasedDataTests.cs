@@ -28,6 +28,8 @@ public sealed class ReleasedDataTests
         ["0.8.0/peer-calls.txt"] = "8cc4bb3b33e15b48297325fd16eb9dce881922cde946db66e0866fc43f62d881",
         ["0.8.0/proposal-hashes.txt"] = "96cd6ef94e632a0bcf8f6cb05ddad3c9944228e5b998a33e1699a69b1a9574f3",
         ["0.9.0/folders.tar.br"] = "744e69cbcd63c212b0887ea8aebe062af083b819c9d5866598ce38fe31defbb0",
+        ["1.0.0-rc.1/folders.tar.br"] = "63fcbe75b2fd01545f4645cd934ef05f271d50d77ddda3e5e25056b80f779a6d",
+        ["1.0.0-rc.1/peer-calls.txt"] = "f6294881ed509a18490581522aaaa6328b5b0a804286ef05387ea8eb05b619f4",
     };
 
     [Fact]

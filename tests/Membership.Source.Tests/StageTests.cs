@@ -15,7 +15,7 @@ public sealed class StageTests
     [Fact]
     public void The_upgrades_begin_at_each_release_of_the_manual()
     {
-        var rows = LinesOf("src/docs/reference/formats.md").Where(line => line.StartsWith("| 0.", StringComparison.Ordinal));
+        var rows = LinesOf("src/docs/reference/formats.md").Where(line => line is ['|', ' ', >= '0' and <= '9', ..]);
 
         Assert.Equal(rows.Select(row => row.Split('|')[2].Trim()), ListIn("tests/Scripts/releases.sh", "releases=("));
     }
