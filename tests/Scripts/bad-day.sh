@@ -5,12 +5,8 @@ set -eu -o pipefail
 
 . "$(dirname "$0")/namespaces.sh"
 proxy=${5:-nginx}
-case $proxy in nginx | caddy) ;; *) echo "The proxy is nginx or caddy." >&2; exit 2 ;; esac
-for program in "$proxy" nft; do command -v "$program" >/dev/null || cannot "$program is not installed"; done
-if [ "$proxy" = caddy ]; then
-  version=$(caddy version | grep -oP '^v?\K[0-9.]+') || version=0
-  printf '%s\n' 2.11.2 "$version" | sort -CV || cannot "the manual requires Caddy 2.11.2 or later"
-fi
+require_proxy "$proxy"
+command -v nft >/dev/null || cannot "nft is not installed"
 enter_namespaces "$(realpath "${1:?name the folder}")" "$(realpath "${2:?name the program}")" "${3:-1000}" "${4:-1200}" "$proxy"
 page=$(realpath "$(dirname "$0")/../../src/docs/embed/proxies.md")
 

@@ -17,3 +17,12 @@ enter_namespaces() {
 }
 
 require_root() { [ "$(id -u)" = 0 ] || cannot "this script needs root"; }
+
+require_proxy() {
+  local version
+  case $1 in nginx | caddy) ;; *) echo "The proxy is nginx or caddy." >&2; exit 2 ;; esac
+  command -v "$1" >/dev/null || cannot "$1 is not installed"
+  [ "$1" = caddy ] || return 0
+  version=$(caddy version | grep -oP '^v?\K[0-9.]+') || version=0
+  printf '%s\n' 2.11.2 "$version" | sort -CV || cannot "the manual requires Caddy 2.11.2 or later"
+}

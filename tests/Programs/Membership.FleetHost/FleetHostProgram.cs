@@ -24,7 +24,7 @@ internal static class FleetHostProgram
             builder.WebHost.ConfigureKestrel(kestrel => kestrel.ConfigureEndpointDefaults(listen => listen.UseMembershipLimits()));
         if (builder.Configuration.GetValue<bool>("ExitsWithInput")) new Thread(ExitWithInput) { IsBackground = true }.Start();
         await using var app = builder.Build();
-        app.UseForwardedHeaders(new() { ForwardedHeaders = ForwardedHeaders.XForwardedFor | ForwardedHeaders.XForwardedProto });
+        app.UseForwardedHeaders(new() { ForwardedHeaders = ForwardedHeaders.All });
         app.UseAuthentication();
         app.UseAuthorization();
         MapRoutes(app.MapGroup("").WithMembershipProblems(), app.Services.GetRequiredService<IMembership>());

@@ -12,6 +12,8 @@ internal sealed record HostUsage(long Resident, long Allocated, long StatePercen
 {
     public long Term { get; init; }
 
+    public string? Leader { get; init; }
+
     public long CpuMs { get; init; }
 
     public long GcPauseMs { get; init; }
@@ -19,10 +21,12 @@ internal sealed record HostUsage(long Resident, long Allocated, long StatePercen
     public static HostUsage Of(MembershipReplica replica)
     {
         var state = replica.Engine.Store.Summary;
+        var status = replica.Status;
         var limit = Math.Max(1, state.Limit.BytesMax);
         return new(ReadResident(), GC.GetTotalAllocatedBytes(), 100 * state.Bytes / limit, 200 * state.OutcomeBytes / limit)
         {
-            Term = replica.Status.Term,
+            Term = status.Term,
+            Leader = status.Leader,
             CpuMs = (long)Environment.CpuUsage.TotalTime.TotalMilliseconds,
             GcPauseMs = (long)GC.GetTotalPauseDuration().TotalMilliseconds,
         };

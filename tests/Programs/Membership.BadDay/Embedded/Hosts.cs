@@ -33,10 +33,27 @@ internal sealed class Hosts : IAsyncDisposable
     /// <summary>Whether the hosts call <c>UseMembershipLimits</c>, and get only some of the CPUs.</summary>
     public bool IsForStorms { get; init; }
 
+    /// <summary>Whether the replicas listen behind their advertised ports, so that relays can delay their traffic.</summary>
+    public bool HasRelays => _settings.Faults?.Contains(nameof(Fault.Latency), StringComparison.OrdinalIgnoreCase) is true;
+
+    /// <summary>Returns the group of a host's process in the combined fleet test. The firewall recognizes the host's packets by it.</summary>
+    public int GroupOf(HostProcess host) => 2_000 + Array.IndexOf(All, host);
+
     public async Task StartAsync(HostProcess host, bool bootstrap = false, TimeSpan clockError = default)
     {
         Launch(host, bootstrap, clockError);
         await PutInServiceAsync(host);
+    }
+
+    public async Task RestartOneByOneAsync()
+    {
+        foreach (var host in All) await RestartAsync(host, clockError: default);
+    }
+
+    public async Task RestartAsync(HostProcess host, TimeSpan clockError)
+    {
+        await host.StopAsync();
+        await StartAsync(host, clockError: clockError);
     }
 
     /// <summary>Kills all hosts. They come back five minutes later by their clocks.</summary>
@@ -137,7 +154,9 @@ internal sealed class Hosts : IAsyncDisposable
             .. All.Select((other, i) => $"--Membership:Replicas:{i}:Peer={other.Ports.Peer}"),
         ];
         if (_settings.StateBytes is { } limit) command.Add($"--Membership:StateBytesMax={limit}");
-        if (IsForStorms) command.InsertRange(0, ["taskset", "--cpu-list", string.Join(',', AllowedCpus().Take(_settings.StormCpus))]);
+        if (HasRelays) command.AddRange([$"--Membership:RaftListenEndPoint={host.Relayed.Raft}", $"--Membership:PeerListenEndPoint={host.Relayed.Peer}"]);
+        if (_settings.HasFaults) command.InsertRange(0, ["setpriv", $"--regid={GroupOf(host)}", "--clear-groups"]);
+        else if (IsForStorms) command.InsertRange(0, ["taskset", "--cpu-list", string.Join(',', AllowedCpus().Take(_settings.StormCpus))]);
 
         // Linux divides CPU time between sessions as between containers. Otherwise, a host's GC would compete with every thread of the other hosts.
         if (IsForStorms && _settings.StormCpus < Environment.ProcessorCount) command.Insert(0, "setsid");
@@ -148,6 +167,8 @@ internal sealed class Hosts : IAsyncDisposable
 
         // In a container, the runtime gives the heap three quarters of the memory.
         var container = new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = $"{(_settings.ContainerMiB << 20) / 4 * 3:x}" };
+        if (_settings.HasFaults) container["DOTNET_PROCESSOR_COUNT"] = _settings.ServerGc ? "2" : "1";
+        if (_settings.ServerGc) container["DOTNET_gcServer"] = "1";
         host.Process = ChildProcess.Start([.. command], container, Path.Combine(_folder, $"{host.Id}.log"));
     }
 }
@@ -158,6 +179,9 @@ internal sealed class HostProcess(string id)
     public string Id => id;
 
     public ReplicaPorts Ports { get; } = ReplicaPorts.Take();
+
+    /// <summary>The listen addresses of a replica behind relays.</summary>
+    public ReplicaPorts Relayed { get; } = ReplicaPorts.Take();
 
     public IPEndPoint Http { get; } = LoopbackPorts.Take(1)[0];
 

@@ -19,6 +19,7 @@ internal sealed class Soak(SoakSettings settings, Hosts hosts, LoadBalancer bala
     /// <summary>Returns the exit code.</summary>
     public static async Task<int> RunAsync(SoakSettings settings)
     {
+        if (settings.HasFaults) return await PassesAsync(settings, isStorm: true) ? 0 : 1;
         if (settings.Nodes > 0 && !await PassesAsync(settings, isStorm: false)) return 1;
         if (settings.StormNodes > 0 && !await PassesAsync(settings with { StateBytes = null }, isStorm: true)) return 1;
         Console.WriteLine("The soak test passed.");
@@ -31,11 +32,13 @@ internal sealed class Soak(SoakSettings settings, Hosts hosts, LoadBalancer bala
         var folder = Directory.CreateTempSubdirectory("membership-soak-");
         await using (var hosts = new Hosts(settings, folder.FullName) { IsForStorms = isStorm })
         {
-            using var balancer = new LoadBalancer(hosts, isOpenLoop: isStorm);
+            await using var proxy = settings.Proxy is { } program ? new FleetProxy(program, hosts, folder.FullName) : null;
+            using var balancer = new LoadBalancer(hosts, isOpenLoop: isStorm) { Proxy = proxy?.Address, BindsSources = settings.HasFaults };
             using var report = new SoakReport(settings, hosts);
             try
             {
-                if (isStorm) await new Storm(settings, hosts, balancer, report).PlayAsync();
+                if (settings.HasFaults) await new FleetUnderFaults(settings, hosts, balancer, report).PlayAsync();
+                else if (isStorm) await new Storm(settings, hosts, balancer, report).PlayAsync();
                 else await new Soak(settings, hosts, balancer, report).PlayAsync();
             }
             catch (Exception e)
@@ -83,11 +86,11 @@ internal sealed class Soak(SoakSettings settings, Hosts hosts, LoadBalancer bala
 
     private async Task DisturbAsync(Agents agents, PhaseUsage rollout)
     {
-        await report.RunPhaseAsync("rolling restart", () => agents.RunAsync(periods: 0, RestartOneByOneAsync()));
+        await report.RunPhaseAsync("rolling restart", () => agents.RunAsync(periods: 0, hosts.RestartOneByOneAsync()));
         var outage = await report.RunPhaseAsync("outage", () => CutPowerAsync(agents));
 
         var follower = await hosts.FindFollowerAsync();
-        await report.RunPhaseAsync("restart", () => agents.RunAsync(periods: 0, RestartAsync(follower, clockError: TimeSpan.FromSeconds(15))));
+        await report.RunPhaseAsync("restart", () => agents.RunAsync(periods: 0, hosts.RestartAsync(follower, clockError: TimeSpan.FromSeconds(15))));
         var fastClock = await report.RunPhaseAsync("fast clock", () => agents.RunAsync(periods: 0.5, agents.BootAsync(settings.Nodes / 10)));
         if (outage.AllocatedPerRequest > AllocationGrowthMax * rollout.AllocatedPerRequest) report.Fail("enrolments allocate more after an outage");
         if (fastClock.AllocatedPerRequest > AllocationGrowthMax * rollout.AllocatedPerRequest) report.Fail("enrolments allocate more with a fast clock");
@@ -99,17 +102,6 @@ internal sealed class Soak(SoakSettings settings, Hosts hosts, LoadBalancer bala
         var expiry = await report.RunPhaseAsync("half expires", () => agents.RunAsync(periods: 3.2));
         var hasGrown = expiry.ResidentMiB > MemoryGrowthMax * Math.Max(replacement.ResidentMiB, steady.ResidentMiB);
         if (hasGrown && settings.Lease >= LevelsOffFromLease) report.Fail("memory does not level off");
-    }
-
-    private async Task RestartOneByOneAsync()
-    {
-        foreach (var host in hosts.All) await RestartAsync(host, clockError: default);
-    }
-
-    private async Task RestartAsync(HostProcess host, TimeSpan clockError)
-    {
-        await host.StopAsync();
-        await hosts.StartAsync(host, clockError: clockError);
     }
 
     private async Task CutPowerAsync(Agents agents)

@@ -43,6 +43,9 @@ internal sealed class SoakReport(SoakSettings settings, Hosts hosts) : IDisposab
         return response;
     }
 
+    /// <summary>Returns how often the current phase has retried such a request after this error.</summary>
+    public int CountRetries(string what, string error) => _retries.GetValueOrDefault($"{what}: {error}");
+
     public async Task<PhaseUsage> RunPhaseAsync(string name, Func<Task> play)
     {
         await Task.WhenAll(hosts.All.Select(SampleAsync));
@@ -66,7 +69,7 @@ internal sealed class SoakReport(SoakSettings settings, Hosts hosts) : IDisposab
             $"{name,-18} {clock.Elapsed.TotalSeconds,4:0} s {requests,7} requests, p99 {latencies[latencies.Length * 99 / 100],5:0} ms, "
             + $"max {latencies[^1],5:0} ms, {usage.AllocatedPerRequest >> 10,4} KiB each; peaks: resident {usage.ResidentMiB} MiB, "
             + $"state {Peak(sample => sample.StatePercent)} %, deduplication {Peak(sample => sample.DeduplicationPercent)} %; "
-            + $"all hosts: CPU {Growth(sample => sample.CpuMs) / 1000} s, GC pauses {Growth(sample => sample.GcPauseMs) / 1000} s");
+            + $"all hosts: CPU {Growth(sample => sample.CpuMs) / 1000} s, GC pauses {Growth(sample => sample.GcPauseMs) / 1000} s, elections {elections}");
         foreach (var (error, count) in _retries) Console.WriteLine($"  retried {count} times: {error}");
         _retries.Clear();
         PrintFailures();
@@ -99,23 +102,26 @@ internal sealed class SoakReport(SoakSettings settings, Hosts hosts) : IDisposab
 
     public void Dispose() => _http.Dispose();
 
-    private long Peak(Func<HostUsage, long> figure) => _samples.Select(figure).DefaultIfEmpty().Max();
-
-    private async Task SampleAsync(HostProcess host)
+    /// <summary>Returns the usage of a host; null if it is out of service or does not respond.</summary>
+    public async Task<HostUsage?> SampleAsync(HostProcess host)
     {
-        if (host.Serving is not { } process) return;
+        if (host.Serving is not { } process) return null;
         if (process.HasExited) throw new InvalidOperationException($"Host {host.Id} died:\n{string.Join('\n', process.Lines.TakeLast(5))}");
         try
         {
             var usage = (await _http.GetFromJsonAsync<HostUsage>($"http://{host.Http}/usage"))!;
             _latestByProcess[process.Id] = usage;
             _samples.Enqueue(usage);
+            return usage;
         }
         catch (Exception e) when (e is HttpRequestException or OperationCanceledException)
         {
             // The host is stopping or overloaded. In the second case, the fleet's requests report it.
+            return null;
         }
     }
+
+    private long Peak(Func<HostUsage, long> figure) => _samples.Select(figure).DefaultIfEmpty().Max();
 }
 
 /// <summary>The peak memory of the largest host in a phase, the bytes that all hosts together allocated per request, and the new terms.</summary>

@@ -39,6 +39,20 @@ internal sealed record SoakSettings
     /// <summary>The number of CPUs that the hosts share in the storms. The generator needs the others to outrun them.</summary>
     public int StormCpus { get; set; } = 1;
 
+    /// <summary>The names of the faults that a running fleet must survive, in order. If set, only the combined fleet test runs.</summary>
+    public string? Faults { get; set; }
+
+    /// <summary>The running machines in the combined fleet test.</summary>
+    public int FaultNodes { get; set; } = 4_000;
+
+    /// <summary>The proxy in the combined fleet test: <c>nginx</c>, <c>caddy</c>, or null for none.</summary>
+    public string? Proxy { get; set; }
+
+    /// <summary>Whether the hosts in the combined fleet test see two CPUs and use the server GC, instead of one CPU and the workstation GC.</summary>
+    public bool ServerGc { get; set; }
+
+    public bool HasFaults => Faults is not null;
+
     public TimeSpan Lease => TimeSpan.FromSeconds(LeaseSeconds);
 
     /// <summary>The time between two renewals of a node.</summary>

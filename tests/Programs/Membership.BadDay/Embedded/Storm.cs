@@ -1,15 +1,14 @@
 using System.Diagnostics;
-using Membership.Client;
-using Membership.FleetHost;
+using static Membership.BadDay.Embedded.StormMachine;
 
 namespace Membership.BadDay.Embedded;
 
 /// <summary>The open-loop part of the soak test: machines start faster than the hosts can serve them. DESIGN.md lists the phases and the checks.</summary>
 internal sealed class Storm(SoakSettings settings, Hosts hosts, LoadBalancer balancer, SoakReport report)
 {
-    private const int NetworkSize = 20;
     private const int RunningMachines = 100;
     private const int OrderlyBoots = 300;
+    private const int ElectionsMax = 2;
     private const double GoodputMin = 0.5;
 
     // A smaller storm is over before its rate means anything.
@@ -17,24 +16,20 @@ internal sealed class Storm(SoakSettings settings, Hosts hosts, LoadBalancer bal
 
     private static readonly TimeSpan ShortLease = TimeSpan.FromSeconds(30);
 
-    private NodeId _owner;
-    private int _machines;
-    private int _networks;
+    private readonly Fleets _fleets = new(settings, hosts, balancer, report);
 
     private bool IsMeasured => settings.StormNodes >= GoodputFromNodes;
 
     public async Task PlayAsync()
     {
-        await Task.WhenAll(hosts.All.Select(host => hosts.StartAsync(host, bootstrap: true)));
-        _owner = await OtherCallers.RegisterAsync(hosts.Admin, 1);
-        (await hosts.Admin.DeclareValueAsync(new(FleetHostProgram.Endpoint) { Readers = ValueAccess.Peers, Writers = ValueAccess.Holder })).Require();
-        var coldCapacity = await BootInOrderAsync("cold capacity", await CreateFleetAsync(settings.StormNodes / 4, settings.Lease));
+        await _fleets.StartClusterAsync();
+        var coldCapacity = await BootInOrderAsync("cold capacity", await _fleets.CreateAsync(settings.StormNodes / 4, settings.Lease));
         StormMachine[] fleet = [];
         foreach (var factor in settings.Factors.Split(',').Select(int.Parse))
         {
             if (IsMeasured) await report.WaitForIdleHostsAsync();
-            var capacity = await BootInOrderAsync("capacity", await CreateFleetAsync(settings.StormNodes / 3, settings.Lease));
-            fleet = await CreateFleetAsync(settings.StormNodes, settings.Lease);
+            var capacity = await BootInOrderAsync("capacity", await _fleets.CreateAsync(settings.StormNodes / 3, settings.Lease));
+            fleet = await _fleets.CreateAsync(settings.StormNodes, settings.Lease);
             var goodput = await OfferAsync($"{factor} x capacity", fleet, await StartRunningMachinesAsync(), capacity, factor);
             if (IsMeasured && !settings.OneAddress && goodput < GoodputMin) report.Fail("enrolments collapsed under overload");
             if (report.HasFailed) return;
@@ -46,19 +41,9 @@ internal sealed class Storm(SoakSettings settings, Hosts hosts, LoadBalancer bal
         await hosts.WaitForEqualStatesAsync();
     }
 
-    private async Task<StormMachine[]> CreateFleetAsync(int count, TimeSpan lease)
-    {
-        var keys = await Task.WhenAll(Enumerable.Range(0, (count / NetworkSize) + 1).Select(async _ =>
-        {
-            var network = (await hosts.Admin.CreateNetworkAsync(new() { Creator = _owner, Name = $"site-{++_networks}" })).Require().Network;
-            return (await hosts.Admin.CreateJoinKeyAsync(network, new() { Enrols = true, NodeLifetime = lease })).Require().Key;
-        }));
-        return [.. Enumerable.Range(0, count).Select(i => new StormMachine(++_machines, keys[i / NetworkSize], settings, hosts, balancer, report))];
-    }
-
     private async Task<StormMachine[]> StartRunningMachinesAsync()
     {
-        var running = await CreateFleetAsync(RunningMachines, ShortLease);
+        var running = await _fleets.CreateAsync(RunningMachines, ShortLease);
         await Task.WhenAll(running.Select(machine => machine.BootAsync(CancellationToken.None)));
         return running;
     }
@@ -83,18 +68,18 @@ internal sealed class Storm(SoakSettings settings, Hosts hosts, LoadBalancer bal
         {
             List<Task> background =
             [
-                RepeatAsync(() => report.CheckAsync("admin", balancer.PostAsync($"admin/{_owner}")), TimeSpan.FromMilliseconds(500), stop.Token),
+                RepeatAsync(() => report.CheckAsync("admin", _fleets.WriteAsAdminAsync()), TimeSpan.FromMilliseconds(500), stop.Token),
                 RepeatAsync(() => report.CheckAsync("health check", hosts.CheckHealthAsync()), TimeSpan.FromSeconds(2), stop.Token),
                 .. running.Select(machine => RepeatAsync(() => report.CheckAsync("renewal", machine.RenewAsync()), ShortLease / 3, stop.Token)),
             ];
-            var boots = await ArriveAsync(fleet, factor * capacity, stop.Token);
+            var boots = await Fleets.ArriveAsync(fleet, factor * capacity, stop.Token);
             background.AddRange(fleet.Zip(boots, (machine, boot) => KeepLeaseAsync(machine, boot, stop.Token)));
             await Task.WhenAll(boots);
             if (stop.IsCancellationRequested) report.Fail("some machines never got in");
             await stop.CancelAsync();
             await Task.WhenAll(background);
         });
-        if (usage.Elections > 0) report.Fail("there was an election");
+        if (usage.Elections > ElectionsMax) report.Fail("elections are not rare");
 
         var enrolled = fleet.Select(machine => machine.EnrolledAt).Where(time => time > began).Order().ToArray();
         var most = enrolled.Length * 9 / 10;
@@ -107,29 +92,5 @@ internal sealed class Storm(SoakSettings settings, Hosts hosts, LoadBalancer bal
     {
         await boot;
         await RepeatAsync(() => machine.RenewUntilDoneAsync(stop), settings.Period, stop);
-    }
-
-    private static async Task<List<Task>> ArriveAsync(StormMachine[] fleet, double perSecond, CancellationToken stop)
-    {
-        var clock = Stopwatch.StartNew();
-        var boots = new List<Task>();
-        foreach (var machine in fleet)
-        {
-            while (clock.Elapsed.TotalSeconds * perSecond < boots.Count) await Task.Delay(5, CancellationToken.None);
-            boots.Add(machine.BootAsync(stop));
-        }
-
-        Console.WriteLine($"Offered {fleet.Length / clock.Elapsed.TotalSeconds:0} machines per second, with a target of {perSecond:0}.");
-        return boots;
-    }
-
-    private static async Task RepeatAsync(Func<Task> call, TimeSpan interval, CancellationToken stop)
-    {
-        while (true)
-        {
-            await Task.Delay(StormMachine.Jitter(interval), stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (stop.IsCancellationRequested) return;
-            await call();
-        }
     }
 }

@@ -5,7 +5,7 @@ using Membership.Protocol.Signing;
 
 namespace Membership.BadDay.Embedded;
 
-/// <summary>A machine with the sample agent's requests and backoff. It closes its peer stream after the first list.</summary>
+/// <summary>A machine with the sample agent's requests and backoff.</summary>
 internal sealed class StormMachine(int number, string joinKey, SoakSettings settings, Hosts hosts, LoadBalancer balancer, SoakReport report)
 {
     private const string Endpoint = "192.0.2.1:51820";
@@ -13,25 +13,70 @@ internal sealed class StormMachine(int number, string joinKey, SoakSettings sett
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(8);
 
+    private bool _isLost;
+
     /// <summary>The <see cref="Stopwatch"/> timestamp of the latest successful enrolment.</summary>
     public long EnrolledAt { get; private set; }
+
+    /// <summary>The <see cref="Stopwatch"/> timestamp at which the latest successful renewal was sent.</summary>
+    public long RenewedAt { get; private set; }
+
+    /// <summary>Whether <see cref="RunAsync"/> has an open peer stream.</summary>
+    public bool IsFollowing { get; private set; }
+
+    public bool IsLost => _isLost;
 
     private int Source => settings.OneAddress ? 1 : number;
 
     public static TimeSpan Jitter(TimeSpan pause) => pause * (1 - (Random.Shared.NextDouble() / 2));
 
+    /// <summary>Calls a method at random intervals until the token is cancelled.</summary>
+    public static async Task RepeatAsync(Func<Task> call, TimeSpan interval, CancellationToken stop)
+    {
+        while (true)
+        {
+            await Task.Delay(Jitter(interval), stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (stop.IsCancellationRequested) return;
+            await call();
+        }
+    }
+
+    /// <summary>Starts the machine, and closes its peer stream after the first list.</summary>
     public Task BootAsync(CancellationToken stop) => settings.Tcp ? RetryAsync("boot", () => WithKeyAsync(BootOverTcpAsync), stop) : BootOverHttpAsync(stop);
 
-    public Task<Response> RenewAsync() => WithKeyAsync(key => balancer.PostAsync("signed", Source, signer: key));
+    public async Task JoinAsync(CancellationToken stop)
+    {
+        await RetryAsync("enrolment", () => WithKeyAsync(EnrolAsync), stop);
+        await RetryAsync("endpoint", () => WithKeyAsync(key => balancer.PostAsync("endpoint", Source, () => Endpoint, key)), stop);
+    }
+
+    /// <summary>Keeps the lease and the peer stream of a machine that has joined.</summary>
+    public Task RunAsync(TimeSpan renewalInterval, CancellationToken stop) => Task.WhenAll(
+        RepeatAsync(() => RenewUntilDoneAsync(stop), renewalInterval, stop),
+        RepeatAsync(() => RetryAsync("stream", () => WithKeyAsync(key => FollowAsync(key, stop)), stop), FirstPause, stop));
+
+    public async Task<Response> RenewAsync()
+    {
+        var sentAt = Stopwatch.GetTimestamp();
+        var response = await WithKeyAsync(key => balancer.PostAsync("signed", Source, signer: key));
+        if (response.Error is null) RenewedAt = sentAt;
+        return response;
+    }
 
     public Task RenewUntilDoneAsync(CancellationToken stop) => RetryAsync("renewal", RenewAsync, stop);
 
     private async Task BootOverHttpAsync(CancellationToken stop)
     {
-        await RetryAsync("enrolment", () => WithKeyAsync(EnrolAsync), stop);
-        await RetryAsync("endpoint", () => WithKeyAsync(key => balancer.PostAsync("endpoint", Source, () => Endpoint, key)), stop);
+        await JoinAsync(stop);
         await RetryAsync("stream", () => WithKeyAsync(key => balancer.ReadFirstEventAsync("peers", Source, key)), stop);
         await RenewUntilDoneAsync(stop);
+    }
+
+    private async Task<Response> FollowAsync(NodeKey key, CancellationToken stop)
+    {
+        var response = await balancer.FollowAsync("peers", Source, key, () => IsFollowing = true, stop);
+        IsFollowing = false;
+        return response;
     }
 
     private async Task<Response> EnrolAsync(NodeKey key)
@@ -69,13 +114,13 @@ internal sealed class StormMachine(int number, string joinKey, SoakSettings sett
 
     private async Task RetryAsync(string what, Func<Task<Response>> send, CancellationToken stop)
     {
-        for (var pause = FirstPause; !stop.IsCancellationRequested; pause = TimeSpan.FromTicks(Math.Min(2 * pause.Ticks, LongestPause.Ticks)))
+        for (var pause = FirstPause; !stop.IsCancellationRequested && !_isLost; pause = TimeSpan.FromTicks(Math.Min(2 * pause.Ticks, LongestPause.Ticks)))
         {
             var response = await report.TryAsync(what, send());
             if (response.Error is not { } error) return;
             if (error.EndsWith(Code.UnknownSigner.ToName(), StringComparison.Ordinal))
             {
-                report.Fail("a live machine lost its node");
+                if (!Interlocked.Exchange(ref _isLost, true)) report.Fail("a live machine lost its node");
                 return;
             }
 

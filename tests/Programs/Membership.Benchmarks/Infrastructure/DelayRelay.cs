@@ -10,17 +10,19 @@ internal sealed class DelayRelay : IDisposable
 {
     private readonly TcpListener _listener;
     private readonly int _target;
-    private readonly long _delay;
 
     /// <param name="port">The port that callers use.</param>
     /// <param name="target">The port of the server.</param>
     /// <param name="roundTrip">The delay of both directions together.</param>
     public DelayRelay(int port, int target, TimeSpan roundTrip)
     {
-        (_listener, _target, _delay) = (new(IPAddress.Loopback, port), target, PreciseSleep.TicksOf(roundTrip / 2));
+        (_listener, _target, RoundTrip) = (new(IPAddress.Loopback, port), target, roundTrip);
         _listener.Start();
         Run(AcceptAll);
     }
+
+    /// <summary>The delay of both directions together.</summary>
+    public TimeSpan RoundTrip { get; set; }
 
     /// <summary>Stops listening. Each connection ends when one of its ends is closed.</summary>
     public void Dispose() => _listener.Dispose();
@@ -60,13 +62,15 @@ internal sealed class DelayRelay : IDisposable
 
     private void Pass(Socket from, Socket to)
     {
-        using var held = new BlockingCollection<(long Due, byte[] Bytes)>();
+        // The receiving thread can outlive this method, so the collection is not disposed.
+        var held = new BlockingCollection<(long Due, byte[] Bytes)>();
         Run(() =>
         {
             var buffer = new byte[64 << 10];
             UntilClosed(() =>
             {
-                while (from.Receive(buffer) is > 0 and var count) held.Add((Stopwatch.GetTimestamp() + _delay, buffer[..count]));
+                while (from.Receive(buffer) is > 0 and var count)
+                    held.Add((Stopwatch.GetTimestamp() + PreciseSleep.TicksOf(RoundTrip / 2), buffer[..count]));
             });
             held.CompleteAdding();
         });
