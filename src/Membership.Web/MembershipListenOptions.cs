@@ -34,12 +34,10 @@ public static class MembershipListenOptions
                 return;
             }
 
-            connection.Features.Set(lease);
-            using (lease)
-            {
-                if (lease is { IsInReserve: false }) await limits.Value.Arrivals;
-                await next(connection);
-            }
+            using var counted = lease is null ? null : new ConnectionLease(limits.Value, lease);
+            connection.Features.Set(counted);
+            if (lease is { IsInReserve: false }) await limits.Value.Arrivals;
+            await next(connection);
         });
         return listen;
     }

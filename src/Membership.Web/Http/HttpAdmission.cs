@@ -44,7 +44,7 @@ internal sealed class HttpAdmission
     /// <inheritdoc cref="SourceLease.SetAuthenticated"/>
     public static void SetAuthenticated(HttpContext context, Payer? caller)
     {
-        context.Features.Get<SourceLease>()?.SetAuthenticated(caller);
+        context.Features.Get<ConnectionLease>()?.Current?.SetAuthenticated(caller);
         (context.Items[typeof(SourceLease)] as SourceLease)?.SetAuthenticated(caller);
     }
 
@@ -69,10 +69,10 @@ internal sealed class HttpAdmission
             response.Headers.RetryAfter = Math.Ceiling(wait?.TotalSeconds ?? 1).ToString(CultureInfo.InvariantCulture);
     }
 
-    /// <summary>Returns the lease of the request or of its connection, whichever is closer to its limit. Behind a proxy, their addresses differ.</summary>
+    /// <summary>Returns the lease of the request or of its connection, whichever is closer to its limit. Behind an HTTP/2 proxy, there are both.</summary>
     public static SourceLease? LeaseOf(HttpContext context)
     {
-        var ofConnection = context.Features.Get<SourceLease>();
+        var ofConnection = context.Features.Get<ConnectionLease>()?.Current;
         if (context.Items[typeof(SourceLease)] is not SourceLease own) return ofConnection;
         return ofConnection?.FreeConnections < own.FreeConnections ? ofConnection : own;
     }
@@ -80,12 +80,14 @@ internal sealed class HttpAdmission
     /// <summary>Waits for a permit to check a request. The result is a rejection if the replica is overloaded, or the client leaves.</summary>
     public async ValueTask<Permit> QueueAsync(HttpContext context, LoadShedder queue)
     {
-        // The queue also limits the memory of requests that do not count as connections.
-        var free = LeaseOf(context)?.FreeConnections ?? Limits.Options.ConnectionsMax - queue.Queued;
+        var connection = ChargeClient(context);
+        var lease = LeaseOf(context);
+        if (connection is not null && lease is null) return new() { Refusal = new(Code.Overloaded) };
 
-        // An HTTP/2 connection can be shared with requests that were admitted.
-        var isExclusive = HttpProtocol.IsHttp11(context.Request.Protocol) || HttpProtocol.IsHttp10(context.Request.Protocol);
-        var permit = await queue.EnterAsync(free, isExclusive ? context.Features.Get<SourceLease>() : null, context.RequestAborted);
+        // The queue also limits the memory of requests that do not count as connections.
+        var free = lease?.FreeConnections ?? Limits.Options.ConnectionsMax - queue.Queued;
+        var isExclusive = HasOwnConnection(context);
+        var permit = await queue.EnterAsync(free, isExclusive ? connection?.Current : null, context.RequestAborted);
 
         // The idle connections of a waiting fleet would keep other clients out.
         if (permit.Refusal is not null && isExclusive) context.Response.Headers.Connection = "close";
@@ -103,10 +105,10 @@ internal sealed class HttpAdmission
         context.Response.Body = guarded;
 
         // An idle connection must not occupy the reserve.
-        var ofConnection = context.Features.Get<SourceLease>();
+        var ofConnection = ChargeClient(context)?.Current;
         if (ofConnection is { IsInReserve: true }) context.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
 
-        // A request counts as a connection, unless its connection is counted already. Behind a proxy, the client's address is that of the request.
+        // A request counts as a connection, unless its connection is already counted against its client.
         var address = RequestOrigin.AddressOf(context);
         SourceLease? own = null;
         var isCounted = Covers(ofConnection, address, isHealthCheck);
@@ -132,6 +134,20 @@ internal sealed class HttpAdmission
             context.Features.Set(body);
             own?.Dispose();
         }
+    }
+
+    // An HTTP/2 connection can be shared with other requests and, behind a proxy, with other clients.
+    private static bool HasOwnConnection(HttpContext context) =>
+        HttpProtocol.IsHttp11(context.Request.Protocol) || HttpProtocol.IsHttp10(context.Request.Protocol);
+
+    // The request's address differs from the connection's only if the host has trusted a proxy's forwarding header.
+    private static ConnectionLease? ChargeClient(HttpContext context)
+    {
+        var connection = context.Features.Get<ConnectionLease>();
+        if (connection is null || !HasOwnConnection(context)) return connection;
+        connection.MoveTo(RequestOrigin.AddressOf(context));
+        if (connection.Current is null) context.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
+        return connection;
     }
 
     private static bool Covers(SourceLease? ofConnection, IPAddress address, bool isHealthCheck)

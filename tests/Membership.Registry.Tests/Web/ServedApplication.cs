@@ -32,9 +32,10 @@ internal sealed class ServedApplication : IAsyncDisposable
     /// <param name="configure">Sets the options of the registry.</param>
     /// <param name="wire">The limits; null for the defaults.</param>
     /// <param name="add">Adds services.</param>
+    /// <param name="trustedProxy">The only address whose forwarding headers count; null for loopback.</param>
     public static async Task<ServedApplication> StartAsync(
         ReplicaHost host, Action<WebApplication> map, Action<RegistryOptions>? configure = null, WireOptions? wire = null,
-        Action<IServiceCollection>? add = null)
+        Action<IServiceCollection>? add = null, IPAddress? trustedProxy = null)
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
@@ -46,7 +47,14 @@ internal sealed class ServedApplication : IAsyncDisposable
         var web = builder.Build();
 
         // Like a proxy on this machine, the application accepts the client's address from a header.
-        web.UseForwardedHeaders(new() { ForwardedHeaders = ForwardedHeaders.XForwardedFor | ForwardedHeaders.XForwardedProto });
+        var forwarding = new ForwardedHeadersOptions { ForwardedHeaders = ForwardedHeaders.XForwardedFor | ForwardedHeaders.XForwardedProto };
+        if (trustedProxy is not null)
+        {
+            forwarding.KnownIPNetworks.Clear();
+            forwarding.KnownProxies.Add(trustedProxy);
+        }
+
+        web.UseForwardedHeaders(forwarding);
         map(web);
         await web.StartAsync();
         return new(web);
