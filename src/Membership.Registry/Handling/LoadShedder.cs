@@ -177,6 +177,9 @@ internal sealed class LoadShedder(int permits, TimeSpan retryMax, TimeProvider t
 /// </remarks>
 internal sealed class LoadShedders
 {
+    // A renewal holds its permit for several round trips and flushes, so a limit per CPU would shed a distant fleet while the CPUs are idle.
+    private const int SignedPermits = 1024;
+
     // Enrolments run as the host's admin, and must leave most of its 1 000 open writes to kicks and suspensions.
     private static readonly int Cpus = Math.Min(Environment.ProcessorCount, 8);
     private static readonly TimeSpan WithinLease = TimeSpan.FromSeconds(8);
@@ -184,8 +187,8 @@ internal sealed class LoadShedders
     public LoadShedders(Action<string> report)
     {
         var time = TimeProvider.System;
-        SignedWithoutBody = new(128 * Cpus, WithinLease, time, () => report("signed requests without a body"));
-        SignedWithBody = new(128 * Cpus, WithinLease, time, () => report("signed requests with a body")) { YieldsTo = SignedWithoutBody };
+        SignedWithoutBody = new(SignedPermits, WithinLease, time, () => report("signed requests without a body"));
+        SignedWithBody = new(SignedPermits, WithinLease, time, () => report("signed requests with a body")) { YieldsTo = SignedWithoutBody };
         Streams = new(64 * Cpus, WithinLease, time, () => report("new peer streams")) { YieldsTo = SignedWithoutBody };
 
         // Enrolments yield first, because each one leads to all the other requests.
