@@ -24,6 +24,9 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
     // The delay falls to zero within this many timeouts. So of several former leaders, the last one waits longest.
     private const int RestTimeouts = 20;
 
+    // The usual ratio of the longest election timeout to the shortest.
+    private const int TimeoutSpread = 2;
+
     private readonly Channel<Event> _events = Channel.CreateUnbounded<Event>(new() { SingleReader = true });
     private readonly LogThrottle _lines = new(LogThrottle.AbsencePause, cluster.Clock);
 
@@ -34,9 +37,15 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
     private Attempt? _attempt;
     private TimeSpan _timeout;
 
-    private TimeSpan Deferral => (_afterLeading ?? _afterGivingWay) is { } rest && Shorter(rest.Timeout, cluster.LongestTimeout) is var timeout
-        ? double.Max(0, 1 - cluster.Clock.GetElapsedTime(rest.Since) / (RestTimeouts * timeout)) * DeferredTimeouts * timeout
-        : TimeSpan.Zero;
+    private TimeSpan Deferral
+    {
+        get
+        {
+            if ((_afterLeading ?? _afterGivingWay) is not { } rest) return TimeSpan.Zero;
+            var timeout = Shorter(rest.Timeout, cluster.LongestTimeout) + (TimeoutSpread * rest.ExpectedFor);
+            return double.Max(0, 1 - cluster.Clock.GetElapsedTime(rest.Since) / (RestTimeouts * timeout)) * DeferredTimeouts * timeout;
+        }
+    }
 
     /// <summary>Called at each heartbeat of this replica.</summary>
     public void OnLeading() => _afterLeading = new(cluster.Clock.GetTimestamp(), cluster.LongestTimeout);
@@ -46,6 +55,20 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
 
     /// <summary>Called when this replica has a successor. A leader that was only cut off must not delay the next failover.</summary>
     public void OnSucceeded() => _afterLeading = null;
+
+    /// <summary>
+    /// Extends the delay of a former leader while other voters still name it as their leader. Their timeouts may be much longer than its own, and it would
+    /// otherwise be asking for their votes as soon as they may grant them.
+    /// </summary>
+    /// <param name="answers">The latest answers of the other voters.</param>
+    public void OnPolled(List<PeerAnswer> answers)
+    {
+        var canElectAnother = answers.Count > cluster.Members.Count / 2;
+        if (_afterLeading is not { } rest || !canElectAnother) return;
+        var expecting = answers.Where(answer => answer.Status.Leader == options.ReplicaId);
+        var expectedFor = expecting.Select(answer => cluster.Clock.GetElapsedTime(rest.Since, answer.ArrivedAt)).DefaultIfEmpty().Max();
+        if (expectedFor > rest.ExpectedFor) Interlocked.CompareExchange(ref _afterLeading, rest with { ExpectedFor = expectedFor }, rest);
+    }
 
     /// <summary>Handles events until the token is cancelled.</summary>
     public async Task RunAsync(CancellationToken stop)
@@ -193,7 +216,8 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
 
     /// <param name="Since">The timestamp at which the leadership ended.</param>
     /// <param name="Timeout">The longest timeout at that time. The delay shrinks with the timeouts, but does not grow with them.</param>
-    private sealed record Rest(long Since, TimeSpan Timeout);
+    /// <param name="ExpectedFor">For how long after that time another voter still named this replica as its leader.</param>
+    private sealed record Rest(long Since, TimeSpan Timeout, TimeSpan ExpectedFor = default);
 
     private abstract record Event;
 

@@ -36,8 +36,16 @@ internal sealed class ProgressMonitor(
             if (leaderId is not null && !progress.CallsLeader && HasLasted("calls")) logger.CannotCallLeader(leaderId);
             if (progress.StandsStill && HasLasted("applying")) logger.ApplyingStandsStill(progress.Own.AppliedIndex);
             if (stretch.SlowWriteMs is { } write && HasLasted("disk")) logger.WritesSlowly(write);
-            if (!cluster.IsElected && cluster.Contact.HeardTerm == cluster.AuditTrail.Term) elections.OnSucceeded();
-            if (!cluster.IsElected) continue;
+            if (!cluster.IsElected)
+            {
+                if (cluster.Contact.HeardTerm == cluster.AuditTrail.Term) elections.OnSucceeded();
+                elections.OnPolled(answers);
+
+                // A replica with such a disk would give way again if it won the next election.
+                if (stretch.SustainedSlowWriteMs is not null) elections.OnGivingWay();
+                continue;
+            }
+
             foreach (var id in progress.Stalled.Where(id => HasLasted($"follower {id}"))) logger.StandsStill(id, progress.Own.LastIndex);
             if (FindHindrance() is not { } cause || !HasLasted($"term {cluster.AuditTrail.Term}")) continue;
             logger.GivesWay(cause);

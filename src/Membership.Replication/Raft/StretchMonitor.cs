@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Membership.Replication.Raft;
 
-/// <summary>Lets the timeouts of Raft grow for failed elections, slow disks, pauses and overload, and shrink when answers come in time again.</summary>
+/// <summary>Lets the timeouts of Raft grow for failed elections, slow disks and pauses, and shrink when answers come in time again.</summary>
 /// <remarks>Not thread-safe.</remarks>
 internal sealed class StretchMonitor(ReplicaCluster cluster, DurableLog log, Progress progress, MembershipReplicaOptions options, ILogger logger)
 {
@@ -41,14 +41,11 @@ internal sealed class StretchMonitor(ReplicaCluster cluster, DurableLog log, Pro
         _rule.LookAtDisks(Progress.Period, flush, hasLeader);
         var pause = TakePause();
         _rule.LookAtPauses(Progress.Period, pause);
-        if (progress.LeaderIsDown) _rule.ForgetLoad();
-        else _rule.LookAtLoad(Progress.Period, IsOverloaded());
 
         // The factor rises in many small steps during a slow write. Those that pass a power of two are logged, even if failed elections raised it first.
         if (int.Log2(_rule.ForDisks) > int.Log2(forDisks)) logger.TimeoutsFollowDisks((long)flush.TotalMilliseconds, _rule.Stretch);
         if (_rule.Stretch == cluster.Stretch) return;
         if (_rule.Stretch < cluster.Stretch) logger.TimeoutsShrink(_rule.Stretch);
-        else if (_rule.Stretch == _rule.ForOverload) logger.TimeoutsFollowOverload(_rule.Stretch);
         else if (_rule.Stretch == _rule.ForPauses) logger.TimeoutsFollowPauses((long)pause.TotalMilliseconds, _rule.Stretch);
         else if (_rule.Stretch > _rule.ForDisks) logger.TimeoutsGrow(_rule.Stretch, (long)ThreadPoolMonitor.Shared.Delay.TotalMilliseconds);
         cluster.Stretch = _rule.Stretch;
@@ -62,9 +59,6 @@ internal sealed class StretchMonitor(ReplicaCluster cluster, DurableLog log, Pro
         _paused = total;
         return cluster.Clock == TimeProvider.System ? total - before : TimeSpan.Zero;
     }
-
-    // Requests also pile up while there is no leader, which must not slow the election down.
-    private bool IsOverloaded() => cluster.LeaderEndPoint is not null && cluster.Overload.IsRaised;
 
     private long? FindSlowWriteMs(TimeSpan own, TimeSpan ofMajority) =>
         _rule.NeededFor(own) > cluster.Stretch && own >= SlowerDiskFactor * ofMajority ? (long)own.TotalMilliseconds : null;

@@ -39,28 +39,21 @@ internal sealed class StretchRule(MembershipReplicaOptions options)
     // The pauses of a growing heap get longer from one to the next.
     private const int PausesPerTimeout = 3;
 
-    // An overloaded process can take seconds to handle a heartbeat. A new leader would be no faster, because a fleet overloads all replicas.
-    private const double OverloadTimeoutMs = 3000;
-
     private int _forElections = 1;
     private TimeSpan _withFasterDisks;
     private TimeSpan _withShorterPauses;
-    private TimeSpan _withoutOverload;
     private TimeSpan _without;
     private TimeSpan _with;
     private TimeSpan _longestSilence;
 
     /// <summary>The present factor.</summary>
-    public int Stretch => int.Max(int.Max(_forElections, ForOverload), int.Max(ForDisks, ForPauses));
+    public int Stretch => int.Max(_forElections, int.Max(ForDisks, ForPauses));
 
     /// <summary>The factor that the disks need.</summary>
     public int ForDisks { get; private set; } = 1;
 
     /// <summary>The factor that the pauses of this process need.</summary>
     public int ForPauses { get; private set; } = 1;
-
-    /// <summary>The factor that the load of this process needs.</summary>
-    public int ForOverload { get; private set; } = 1;
 
     private TimeSpan LongestTimeout => TimeSpan.FromMilliseconds((double)Stretch * options.ElectionTimeoutMaxMs);
 
@@ -115,17 +108,6 @@ internal sealed class StretchRule(MembershipReplicaOptions options)
         ForPauses = needed;
         _withShorterPauses = TimeSpan.Zero;
     }
-
-    /// <summary>Raises the factor at once under overload. Lowers it after <see cref="CalmMin"/> without overload.</summary>
-    public void LookAtLoad(TimeSpan passed, bool isOverloaded)
-    {
-        _withoutOverload = isOverloaded ? TimeSpan.Zero : _withoutOverload + passed;
-        if (isOverloaded) ForOverload = (int)Math.Min(Math.Ceiling(OverloadTimeoutMs / options.ElectionTimeoutMinMs), Max);
-        if (_withoutOverload >= CalmMin) ForgetLoad();
-    }
-
-    /// <summary>Resets the factor for overload, which only serves to keep a running leader.</summary>
-    public void ForgetLoad() => ForOverload = 1;
 
     /// <summary>Returns the factor that writes of this length need.</summary>
     public double NeededFor(TimeSpan flush) => WritesPerTimeout * (flush / options.RequestTimeout);

@@ -39,9 +39,7 @@ internal static partial class ReplicaLog
         "The GC paused the process for {Milliseconds} ms. Raised the timeouts to {Times} times their configured values.")]
     public static partial void TimeoutsFollowPauses(this ILogger logger, long milliseconds, int times);
 
-    /// <summary>Until the overload ends, a lost leader is replaced more slowly.</summary>
-    [LoggerMessage(226, LogLevel.Information, "The process is overloaded. Raised the timeouts to {Times} times their configured values.")]
-    public static partial void TimeoutsFollowOverload(this ILogger logger, int times);
+    // Event id 226 is reserved.
 
     /// <summary>The library depends on details of DotNext, so another version may break its guarantees.</summary>
     [OperatorAction("Remove the host's own reference to another version of DotNext.")]

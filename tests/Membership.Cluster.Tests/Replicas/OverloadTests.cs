@@ -46,22 +46,6 @@ public sealed class OverloadTests
         Assert.Equal(1, _rule.Stretch);
     }
 
-    [Theory]
-    [InlineData(50, StretchRule.Max)]
-    [InlineData(300, 10)]
-    [InlineData(1000, 3)]
-    [InlineData(5000, 1)]
-    public void Short_timeouts_grow_while_the_process_is_overloaded(int electionMs, int stretch)
-    {
-        var rule = new StretchRule(new() { ElectionTimeoutMinMs = electionMs, ElectionTimeoutMaxMs = 2 * electionMs });
-        rule.LookAtLoad(Look, isOverloaded: true);
-        rule.LookAtLoad(StretchRule.CalmMin - Look, isOverloaded: false);
-        Assert.Equal(stretch, rule.Stretch);
-
-        rule.LookAtLoad(Look, isOverloaded: false);
-        Assert.Equal(1, rule.Stretch);
-    }
-
     [Fact]
     public void Timeouts_shrink_under_a_stable_leader_as_far_as_its_messages_arrive_in_time()
     {

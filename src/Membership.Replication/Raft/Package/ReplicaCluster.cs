@@ -50,7 +50,6 @@ internal sealed partial class ReplicaCluster : RaftCluster<Voter>
         // A reader may have the address of a former voter. With an id that no address has, no list of voters gives it a vote.
         Id = options.Reader ? default : ClusterMemberId.FromEndPoint(options.Self.RaftEndPoint);
         Contact = new(clock);
-        Overload = clock == TimeProvider.System ? OverloadSignal.Shared : new(clock);
         LeaderChanged += (cluster, leader) =>
         {
             if (leader is { IsRemote: false }) _ = BeginLeadingAsync();
@@ -62,9 +61,6 @@ internal sealed partial class ReplicaCluster : RaftCluster<Voter>
 
     /// <summary>The clock of elections, heartbeats and Raft requests. A wait that must fit them uses it, too.</summary>
     public TimeProvider Clock { get; }
-
-    /// <summary>The overload that delays this replica. The load of the process takes no time on a virtual clock.</summary>
-    public OverloadSignal Overload { get; }
 
     /// <summary>The contact with the leader.</summary>
     public LeaderContact Contact { get; }

@@ -1,4 +1,3 @@
-using System.Net.Sockets;
 using Membership.Replication.Peers;
 using Membership.Replication.Storage;
 using Membership.Replication.Telemetry;
@@ -30,7 +29,6 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
     private long _attemptAt;
     private string? _loggedProblem;
     private long _loggedAt;
-    private volatile bool _isDown;
 
     /// <summary>Creates a client without connecting.</summary>
     public PeerClient(
@@ -56,9 +54,6 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
 
     /// <summary>True when a connection is open. It stays true until a broken connection is detected.</summary>
     public bool IsConnected => OpenConnection is not null;
-
-    /// <summary>True when the last connection attempt found the peer's port closed. A peer that is slow or unreachable does not count.</summary>
-    public bool IsDown => _isDown;
 
     /// <summary>The number of bytes that have arrived on the open connection; 0 when there is none.</summary>
     public long Received => OpenConnection?.Calls.Received ?? 0;
@@ -273,12 +268,10 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
         {
             var connection = await PeerConnection.OpenAsync(Address, _self, _tls, _options, _time, _stop.Token).ConfigureAwait(false);
             Peer = connection.Peer;
-            _isDown = false;
             return connection;
         }
         catch (Exception e)
         {
-            _isDown = e is SocketException { SocketErrorCode: SocketError.ConnectionRefused };
             var problem = e is OperationCanceledException ? "no connection in time" : e.Message;
             if (ShouldLog(problem)) _logger.PeerUnreachable(Address.ToString(), problem);
             throw new PeerUnavailableException($"{Address} cannot be reached: {problem}", e);

@@ -8,6 +8,8 @@ namespace Membership.Simulator.Schedules;
 /// <summary>Replicas wait as long as their timeouts say. The timeouts grow only while a majority is too slow for them.</summary>
 internal static class TimeoutSchedules
 {
+    private static readonly int[][] Factors = [[1, 4, 4], [1, 10, 10], [1, 1, 10], [4, 1, 1]];
+
     public static IEnumerable<Schedule> All =>
     [
         new("they grow until a leader is elected, and shrink when answers are fast again", GrowAndShrinkAsync),
@@ -16,7 +18,9 @@ internal static class TimeoutSchedules
         new("a voter whose only peer is still starting keeps them", KeepBesideStartingAsync),
         new("a candidate that does not know the slow disks of the others does not keep them from a leader", OutrunSlowVotersAsync),
         new("voters with slow peer channels replace a lost leader", ReplaceOverSlowChannelsAsync),
-        new("overloaded voters wait for a silent leader, but not for one that has exited", ReplaceUnderOverloadAsync),
+        .. Factors.Select(factors => Unequal("that nobody can call", (stage, leader, other) => stage.Links.Block(other.Id, leader.Id), factors)),
+        .. Factors.Select(factors => Unequal("that can call nobody", (stage, leader, other) => stage.Links.Block(leader.Id, other.Id), factors)),
+        .. Factors.Select(factors => Unequal("that receives nothing", (stage, leader, other) => stage.Links.Cut(other.Id, leader.Id), factors)),
         new("a leader whose followers become silent one by one steps down in time", StepDownInTimeAsync),
         new("an isolated leader sends clients elsewhere long before their limit", RefuseEarlyAsync),
         new("a reader that is cut off after the report of a commit sends the client elsewhere", RefuseAtReaderAsync),
@@ -97,31 +101,35 @@ internal static class TimeoutSchedules
         await stage.ChangeAsync(followers.First(Leads));
     }
 
-    // The second round shows that a restarted replica no longer counts as down.
-    private static async Task ReplaceUnderOverloadAsync(Stage stage)
-    {
-        stage.RemoveJitter();
-        var (leader, followers) = await stage.FoundAsync(3);
-        for (var round = 0; round < 2; round++)
-        {
-            var term = TermOf(leader);
-            foreach (var machine in stage.Voters) machine.Life!.Engine!.Cluster.Overload.Raise();
-            await stage.KeepLeaderAsync(leader, term);
-            stage.Separate(leader);
-            await stage.KeepAsync(() => Leads(leader) && TermOf(stage.Voters) == term, "the silent leader stays", timeouts: 3);
-            stage.Mend();
-            await stage.ServeAsync(stage.Voters);
+    private static Schedule Unequal(string fault, Action<Stage, Machine, Machine> inject, int[] factors) => new(
+        $"a leader {fault} does not return when they are {string.Join(", ", factors)} times the default",
+        stage => ReplaceWithUnequalTimeoutsAsync(stage, inject, factors));
 
-            stage.Candidacies.Clear();
-            leader.Crash();
-            await stage.UntilAsync(() => followers.Any(stage.HasAsked), "a follower stands for election", timeouts: 3);
-            var successor = await stage.ServeAsync(followers);
-            await leader.StartAsync();
-            await stage.ServeAsync(stage.Voters);
-            await stage.KeepLeaderAsync(successor, TermOf(successor));
-            await successor.Life!.Replica.TransferLeadershipAsync(leader.Id);
-            await stage.ServeAsync(stage.Voters);
-        }
+    // GC pauses and slow disks extend the timeouts of only some voters. The first factor is the leader's, whose pending write gives it the longest log.
+    private static async Task ReplaceWithUnequalTimeoutsAsync(Stage stage, Action<Stage, Machine, Machine> inject, int[] factors)
+    {
+        var factorOf = stage.Cluster.Machines.Zip(factors).ToDictionary(pair => pair.First.Id, pair => pair.Second);
+        stage.Cluster.Configure = options =>
+        {
+            options.ElectionTimeoutMinMs *= factorOf[options.ReplicaId];
+            options.ElectionTimeoutMaxMs *= factorOf[options.ReplicaId];
+            options.RequestLimitMs = 10_000;
+        };
+        stage.TimeoutsToWait = 15 * factors.Max();
+        var (first, _) = await stage.FoundAsync(3);
+        var (leader, followers) = (stage.Voters[0], stage.Voters[1..]);
+        if (first != leader) await first.Life!.Replica.TransferLeadershipAsync(leader.Id);
+        Require(await stage.ServeAsync(stage.Voters) == leader, "the first voter leads");
+
+        var term = TermOf(leader);
+        foreach (var follower in followers) inject(stage, leader, follower);
+        _ = stage.ProposeAsync(leader, "pending");
+        await stage.UntilAsync(() => followers.Any(Leads) || HasReturned(), "another voter leads");
+        Require(!HasReturned(), "the former leader is not elected again");
+        await stage.ServeAsync(followers);
+        await stage.KeepAsync(() => !HasReturned(), "the former leader stays out");
+
+        bool HasReturned() => leader.Life!.Engine!.Cluster.IsElected && TermOf(leader) > term;
     }
 
     // Each change sends a request to the silent follower. The leader must not wait for these requests one after another.
