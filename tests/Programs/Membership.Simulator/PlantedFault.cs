@@ -66,7 +66,7 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         ],
         ["TimeoutSchedules"] =
         [
-            new("overloaded voters wait for a leader that has exited", Raft + "StretchMonitor.cs", "progress.LeaderIsDown", "!ON && ..."),
+            new("a former leader ignores longer timeouts of the others", Raft + "Elections.cs", "expectedFor > rest.ExpectedFor", "!ON && ..."),
             new("the timeouts ignore failed elections", Raft + "StretchRule.cs", "|| Stretch >= Max", "|| ON ..."),
             new("the timeouts ignore won pre-votes", Raft + "StretchMonitor.cs", "cluster.SinceWonPreVote <= progress.Patience", "(!ON && ...)"),
             new("a starting voter counts as an answer", Raft + "PeerExchange.cs", "report.Status.IsClosed", "!ON && ..."),
@@ -89,6 +89,9 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         ],
         ["LinkSchedules"] =
         [
+            new(
+                "a slow follower gets one old round at a time", Raft + "Package/FollowerSender.cs",
+                "long.Max(endIndex, log.LastCommittedEntryIndex)", "ON ? endIndex : ..."),
             new("a leader that no majority can call stays", Raft + "Progress.cs", "IsSilent(caller)", "!ON && ..."),
             new(
                 "a small batch ends a large one", Peers + "PeerClient.cs", "ForwardGrace + TransferTime.Of(connection.BatchBytes)",

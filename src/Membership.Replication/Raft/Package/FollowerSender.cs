@@ -30,6 +30,10 @@ internal sealed class FollowerSender(TimeSpan requestTimeout, FollowerTransfer? 
     {
         var link = _links.TryGetValue(follower, out var known) ? known : _links.GetValue(follower, _ => NewLink(follower));
         link.OnRequest(startIndex);
+
+        // The package queues up to 16 rounds for a slow follower, and would send the entries of one round per request. If a later round has committed more,
+        // this round is decided, so the response cannot affect a commit.
+        endIndex = long.Max(endIndex, log.LastCommittedEntryIndex);
         var entries = log.ReadForFollower(follower, startIndex, endIndex, link.RequestBytesMax, out var snapshot);
         if (snapshot is not null) return CommitGuard.CountIf(snapshot.Index >= endIndex, SendSnapshotAsync(log, follower, link, snapshot, token));
         var bytes = 0L;

@@ -17,6 +17,8 @@ internal static class LinkSchedules
     private const int CannotCallLeader = 205;
     private const int SourceFails = 223;
 
+    private static readonly TimeSpan Slowness = TimeSpan.FromMilliseconds(200);
+
     public static IEnumerable<Schedule> All =>
     [
         new("a follower far behind catches up over a slow one without an election", CatchUpAsync),
@@ -26,6 +28,8 @@ internal static class LinkSchedules
         new("a round trip of 30 ms with TLS works with the documented timeouts", stage => ServeFarAsync(stage, 30, electionMinMs: 300)),
         new("a round trip of 100 ms with TLS works with the documented timeouts", stage => ServeFarAsync(stage, 100, electionMinMs: 1_000)),
         new("a round trip of 200 ms with TLS works with the documented timeouts", stage => ServeFarAsync(stage, 200, electionMinMs: 2_000)),
+        new("a follower with a long one keeps up", stage => KeepUpAsync(stage, machine => stage.Links.Delay(Slowness / 2, to: machine.Id))),
+        new("a follower with a slow disk keeps up", stage => KeepUpAsync(stage, machine => machine.SlowDiskBy(Slowness))),
         new("a leader that cannot send is replaced", stage => CutOneWayAsync(stage, canSend: false)),
         new("a leader that cannot receive is replaced", stage => CutOneWayAsync(stage, canSend: true)),
         new("a leader of 3 that nobody can call gives way", stage => GiveWayAsync(stage, 3, Traffic.All)),
@@ -113,6 +117,20 @@ internal static class LinkSchedules
         var term = TermOf(leader);
         for (var i = 0; i < 5; i++) Require((await stage.ProposeAsync(followers[i % 2], $"far-{i}")).IsOk, "a follower makes a change");
         await stage.KeepLeaderAsync(leader, term);
+    }
+
+    // The leader commits with the other follower, and starts many rounds while this one handles a single request.
+    private static async Task KeepUpAsync(Stage stage, Action<Machine> slowDown)
+    {
+        var (leader, followers) = await FoundWithLargeFilesAsync(stage);
+        slowDown(followers[0]);
+        var earlier = new Queue<long>();
+        for (var i = 0; i < 150; i++)
+        {
+            await Task.WhenAll(stage.ChangeAsync(leader), stage.Cluster.WaitAsync(Slowness / 10));
+            earlier.Enqueue(StatusOf(leader).AppliedIndex);
+            if (earlier.Count > 40) Require(StatusOf(followers[0]).AppliedIndex >= earlier.Dequeue(), "the follower lags by at most four of its requests");
+        }
     }
 
     private static async Task CutOneWayAsync(Stage stage, bool canSend)
