@@ -20,6 +20,7 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
     private volatile int _ticksWithoutAnswer;
     private volatile int _ticksWithoutApplying;
     private volatile int _ticksWithoutProgress;
+    private volatile int _ticksCutOff;
     private volatile bool _hasMoved;
     private volatile PeerClient? _leader;
     private long _received;
@@ -32,11 +33,11 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
     public bool CallsLeader =>
         _leader is not { } leader || (_ticksWithoutAnswer * Period <= Patience + TransferTime.Of(leader.BatchBytes) && !leader.LostBatch.Counts);
 
-    /// <summary>True when the last known leader no longer listens.</summary>
-    public bool LeaderIsDown => _leader is { IsDown: true };
-
     /// <summary>True when entries wait, and this replica has applied none of them for too long.</summary>
     public bool StandsStill => _ticksWithoutApplying * Period > Patience || IsStuck;
+
+    /// <summary>The time for which this replica has known no leader, could not call it, or has stood still.</summary>
+    public TimeSpan CutOffFor => _ticksCutOff * Period;
 
     /// <summary>The term of this replica if its changes make no progress through the leader; otherwise 0.</summary>
     public long StalledInTerm => IsStuck || _leader is { LostBatch.Counts: true } ? cluster.AuditTrail.Term : 0;
@@ -94,6 +95,8 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
         _received = received;
         leader?.LostBatch.ForgetUnless(cluster.AuditTrail.Term);
         MeasureEntries(leaderId, answers);
+        var isCutOff = leaderId is null || !CallsLeader || StandsStill;
+        _ticksCutOff = isCutOff ? _ticksCutOff + 1 : 0;
     }
 
     /// <summary>On the leader, returns the reason why it must give way; null while a majority gets changes committed through it.</summary>

@@ -24,6 +24,9 @@ internal sealed class NodeSignatureHandler(
     // The state machine knows a signature by this client, to which its second is added.
     private const ulong FirstSession = 0x9421UL << 48;
 
+    // A proxy keeps choosing a host that is cut off. Its machines need the rest of their lease to reach another one.
+    private static readonly TimeSpan CutOffWait = TimeSpan.FromMilliseconds(500);
+
     private static readonly Refusal Replay = Refusal.Replay with
     {
         Detail = "The signature was used before, or too many later ones of the node were. Sign each attempt again, with a new nonce.",
@@ -53,8 +56,10 @@ internal sealed class NodeSignatureHandler(
     protected override async Task<Refusal?> IdentifyAsync(PublicKey key, ClaimsIdentity identity)
     {
         if (!replica.IsStarted) return Unavailable;
-        var read = await replica.TryReadAsync((key, Now: TimeProvider.GetUtcNow().ToUnixTimeMilliseconds()), static (state, of) =>
+        var reading = replica.TryReadAsync((key, Now: TimeProvider.GetUtcNow().ToUnixTimeMilliseconds()), static (state, of) =>
             new Viewer(state, Actor.Admin()).At(of.Now).GetNode(new CredentialRecords(state).FindNode(of.key) ?? NodeId.Nobody), Context.RequestAborted);
+        if (replica.IsCutOff && await Task.WhenAny(reading, Task.Delay(CutOffWait, TimeProvider.System)) != reading) return Unavailable;
+        var read = await reading;
         if (read.Code == Code.Unavailable) return Unavailable;
         if (PeerRequests.IsForOtherRegistry(Context, replica, isSignerKnown: read.Answer is not null)) return OtherRegistry;
         if (read.Answer is not { } node) return Unknown;

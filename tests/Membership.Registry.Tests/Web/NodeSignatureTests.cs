@@ -204,6 +204,28 @@ public sealed class NodeSignatureTests
     }
 
     [Fact]
+    [Trait("Category", "Extended")]
+    public async Task A_replica_that_stays_cut_off_sends_the_node_elsewhere_before_a_read_times_out()
+    {
+        await using var cluster = await MembershipTestCluster.StartAsync(3, new() { ConfigureReplica = options => options.RequestLimitMs = 16_000 });
+        var follower = cluster.Followers[0];
+        await using var service = await StartAsync(follower);
+        var key = (await cluster.AddNodeAsync()).Key;
+        await follower.CutOffAsync();
+
+        // The test cluster's election timeouts never expire.
+        follower.Replica.Engine.Cluster.Contact.Lose();
+        await Wait.UntilAsync(() => follower.Replica.IsCutOff, "the replica to notice");
+
+        var earlier = follower.Replica.TryReadAsync();
+        Assert.Equal("503 unavailable", await service.AskAsync(await SignAsync(key, cluster.Time)));
+        Assert.False(earlier.IsCompleted);
+
+        await cluster.HealAsync();
+        Assert.Equal("1:pay", await service.AskAsync(await SignAsync(key, cluster.Time, body: "pay")));
+    }
+
+    [Fact]
     public async Task Options_bound_the_body_and_can_exempt_reads_from_the_log()
     {
         await using var cluster = await MembershipTestCluster.StartAsync(1);
