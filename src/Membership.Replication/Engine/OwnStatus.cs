@@ -56,6 +56,7 @@ internal sealed class OwnStatus(CommonParts common, IRoleParts role)
         // After a fault, the state may contain only a part of an entry. So its credentials are not reported.
         var accepted = common.IsStateSound ? credentials?.Describe(new(files.Store)) : null;
         var first = context.Certificates.First;
+        var isLeader = raft.Cluster.IsLeading;
         return new()
         {
             ReplicaId = status.ReplicaId,
@@ -78,7 +79,8 @@ internal sealed class OwnStatus(CommonParts common, IRoleParts role)
             Fault = status.Fault?.Code,
 
             Incarnation = peers.Self.Incarnation,
-            IsLeader = raft.Cluster.IsLeading,
+            IsLeader = isLeader,
+            Jobs = isLeader ? [.. context.Meter.Jobs.Select(job => job.Key)] : null,
             IsVoter = raft.Cluster.IsVoter,
             MissingVote = role.MissingVote?.Code,
             IsReader = context.Options.Reader,

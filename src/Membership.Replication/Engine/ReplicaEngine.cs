@@ -89,6 +89,10 @@ internal sealed class ReplicaEngine : IAsyncDisposable
     /// <inheritdoc cref="IRoleParts.LeaderId"/>
     public string? LeaderId => _role.LeaderId;
 
+    /// <summary>The status in the leader's latest report; null when there is none, and on the leader itself.</summary>
+    public PeerStatus? LeaderStatus =>
+        _common.Peers.Exchange.Latest.Select(answer => answer.Status).FirstOrDefault(status => status.IsLeader && status.ReplicaId == LeaderId);
+
     /// <inheritdoc cref="IRoleParts.HasLeader"/>
     public bool HasLeader => _role.HasLeader;
 

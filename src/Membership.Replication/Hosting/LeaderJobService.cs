@@ -7,7 +7,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Membership.Replication.Hosting;
 
-/// <summary>Runs a job or a subscription of the application while the replica leads. Its health check is "degraded" while the work fails or is stuck.</summary>
+/// <summary>
+/// Runs a job or a subscription of the application while the replica leads. Its health check is "degraded" while the work fails or is stuck, and while the
+/// leader does not have it.
+/// </summary>
 /// <param name="name">The name of the job or of the subscription.</param>
 /// <param name="services">The host's services.</param>
 /// <param name="run">Does the work of one leadership.</param>
@@ -18,11 +21,12 @@ internal sealed class LeaderJobService(string name, IServiceProvider services, F
     private readonly ILogger _logger = GuardedLoggers.Guard(services.GetService<ILogger<MembershipReplica>>());
     private readonly TimeProvider _time = services.GetService<TimeProvider>() ?? TimeProvider.System;
     private volatile JobRetries? _retries;
+    private volatile MissingJobMonitor? _missing;
 
     /// <inheritdoc/>
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {
-        var problem = _retries?.Watch.Problem ?? (_retries?.Problem is { } failure ? $"{name} fails and is retried: {failure}" : null);
+        var problem = _retries?.Watch.Problem ?? (_retries?.Problem is { } failure ? $"{name} fails and is retried: {failure}" : _missing?.Problem);
         Dictionary<string, object> data = _retries?.Watch.Backlog is { } backlog ? new() { ["backlog"] = backlog } : [];
         return Task.FromResult(new HealthCheckResult(problem is null ? HealthStatus.Healthy : HealthStatus.Degraded, problem, data: data));
     }
@@ -46,8 +50,19 @@ internal sealed class LeaderJobService(string name, IServiceProvider services, F
         var replica = services.GetRequiredService<MembershipReplica>();
         if (replica.StartError is not null) return;
         var retries = _retries = new(name, replica.Meter, _time, _logger);
+        var missing = _missing = new(name, _logger);
+        var watching = missing.RunAsync(replica.Engine, _time, stoppingToken);
         replica.Meter.Jobs[name] = retries.Watch;
-        await replica.RunAsLeaderAsync(LeadAsync, stoppingToken).ConfigureAwait(false);
+        try
+        {
+            await replica.RunAsLeaderAsync(LeadAsync, stoppingToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            replica.Meter.Jobs.TryRemove(new(name, retries.Watch));
+        }
+
+        await watching.ConfigureAwait(false);
 
         Task LeadAsync(Leadership leadership) => retries.Watch.RunAsync(() => retries.RunAsync(() => run(leadership, retries), leadership.Ended), leadership.Ended);
     }

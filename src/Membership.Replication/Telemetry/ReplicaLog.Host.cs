@@ -15,6 +15,11 @@ internal static partial class ReplicaLog
     [LoggerMessage(213, LogLevel.Warning, "The job or subscription {Name} is still running {Seconds} s after leadership was lost.")]
     public static partial void JobOutlivesLeadership(this ILogger logger, string name, double seconds);
 
+    /// <summary>This host registers the work, but the leader is a server or a host without it.</summary>
+    [OperatorAction("Follow the message. See [when the leader lacks a job](../embed/subscriptions.md#when-the-leader-lacks-a-job).")]
+    [LoggerMessage(230, LogLevel.Warning, "The job or subscription {Name} is not running, because the leader '{Leader}' does not have it. {Remedy}")]
+    public static partial void JobIsNotRunning(this ILogger logger, string name, string leader, string remedy);
+
     /// <summary><see cref="MembershipReplicaOptions.StopHostOnFault"/> is false.</summary>
     [OperatorAction("Fix the problem in the message, and restart the host.")]
     [LoggerMessage(214, LogLevel.Critical, "The replica cannot start, and the host continues without it. {Reason}")]

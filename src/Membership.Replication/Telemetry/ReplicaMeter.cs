@@ -71,7 +71,7 @@ internal sealed class ReplicaMeter : IDisposable
 
     public GuardedCounter<long> SubscriptionGaps { get; }
 
-    /// <summary>The jobs and subscriptions of the host, by their names.</summary>
+    /// <summary>The started jobs and subscriptions of the host, by their names. A leader reports these names to its peers.</summary>
     public ConcurrentDictionary<string, IJobFigures> Jobs { get; } = [];
 
     /// <summary>The traces of the changes that this replica has applied as the leader.</summary>

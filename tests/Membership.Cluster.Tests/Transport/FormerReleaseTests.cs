@@ -22,7 +22,7 @@ public sealed class FormerReleaseTests
         OwnBytesMax = 11, OwnCallerBytesMax = 12, StateBytes = 13, StateBytesMax = 14, LeaseGraceMs = 15, ExpiryHoldMs = 16, HasUnusableCertificate = true,
         OtherSecretId = "other", FullestRoom = "nodes", FullestRoomPercent = 17, ConnectionsPercent = 18, OptionalKeyId = "optional", BrokenInvariants = "I1",
         HasDiverged = true, IsVoter = true, MissingVote = "no", HasClockSkew = true,
-        IsReader = true, Source = "r2", AgeMs = 120,
+        IsReader = true, Source = "r2", AgeMs = 120, Jobs = ["billing"],
         IsDiskPaused = true, SnapshotIndex = 4, SnapshotTime = 1_700_000_000_123, StateVersion = 2, SecretId = "s", PeerKeyId = "k", AdminTokens = "t", WeakTokens = 0,
         ClientAddress = "c", CertificateUntil = 1_800_000_000_123, Renewal = "soon", IsClosed = true, Fault = "f",
     };
@@ -75,7 +75,8 @@ public sealed class FormerReleaseTests
             Assert.Equal(status.Digest, answer.Digest);
             Assert.Equal(status.Voters, answer.Voters);
             Assert.Equal(status.FoundedWith, answer.FoundedWith);
-            Assert.Equal(status, answer with { Digest = status.Digest, Voters = status.Voters, FoundedWith = status.FoundedWith });
+            Assert.Equal(status.Jobs, answer.Jobs);
+            Assert.Equal(status, answer with { Digest = status.Digest, Voters = status.Voters, FoundedWith = status.FoundedWith, Jobs = status.Jobs });
         }
     }
 

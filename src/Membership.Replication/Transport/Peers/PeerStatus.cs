@@ -164,6 +164,9 @@ internal sealed record PeerStatus
     /// <summary>The invariants that the state is known to break; null when there are none, or when not reported.</summary>
     public string? BrokenInvariants { get; init; }
 
+    /// <summary>The names of the jobs and subscriptions that the replica's host runs; null unless the replica leads, or when not reported.</summary>
+    public string[]? Jobs { get; init; }
+
     private static readonly PeerRecord<PeerStatus> Members = new PeerRecord<PeerStatus>(new() { ReplicaId = "", Incarnation = 0 })
         .With("ReplicaId", OptionalText, s => s.ReplicaId, (s, value) => s with { ReplicaId = value ?? "" })
         .With("Incarnation", U64, s => s.Incarnation, (s, value) => s with { Incarnation = value })
@@ -215,7 +218,8 @@ internal sealed record PeerStatus
         .With("FullestRoomPercent", I32, s => s.FullestRoomPercent, (s, value) => s with { FullestRoomPercent = value })
         .With("ConnectionsPercent", OptionalNumber(I32), s => s.ConnectionsPercent, (s, value) => s with { ConnectionsPercent = value })
         .With("OptionalKeyId", OptionalText, s => s.OptionalKeyId, (s, value) => s with { OptionalKeyId = value })
-        .With("BrokenInvariants", OptionalText, s => s.BrokenInvariants, (s, value) => s with { BrokenInvariants = value });
+        .With("BrokenInvariants", OptionalText, s => s.BrokenInvariants, (s, value) => s with { BrokenInvariants = value })
+        .With("Jobs", Optional(ArrayOf(Text)), s => s.Jobs, (s, value) => s with { Jobs = value });
 
     /// <summary>The wire format.</summary>
     public static readonly PeerValue<PeerStatus> Format = Members.Build(FindProblem);
