@@ -85,6 +85,8 @@ internal static class ReplicaGauges
             "membership.lease.grace", () => engine.Store.Summary.LeaseGraceMs / 1000d, "s", "The remaining grace period of ephemeral nodes after an outage.");
         meter.CreateObservableGauge(
             "membership.expiry.hold", () => engine.Store.Summary.ExpiryHoldMs / 1000d, "s", "Time left in the hold on deleting expired records.");
+        meter.CreateObservableGauge(
+            "membership.invariants.broken", () => engine.Invariants.Broken is null ? 0 : 1, "1", "1 while the state is known to break an invariant, else 0.");
         meter.CreateObservableGauge("membership.values", () => engine.Store.CheapCounts.Values, "{value}", "Stored application values.");
         meter.CreateObservableGauge(
             "membership.values.size", () => engine.Store.CheapCounts.ValueBytes, "By", "The size of all values. Its limit is 256 MiB.");

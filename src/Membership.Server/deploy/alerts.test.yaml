@@ -53,6 +53,22 @@ tests:
               summary: Cluster ops survives no further failure.
               description: Repair or replace the voters that 'membership health' reports. A cluster of two voters needs a third one.
 
+  - name: an invariant is broken until the records are corrected
+    interval: 1m
+    input_series:
+      - { series: 'membership_invariants_broken{otel_scope_membership_replica_id="a"}', values: "1x10 0x10" }
+      # After the correction, a replica that restarts from its old snapshot reports the invariant for a moment.
+      - { series: 'membership_invariants_broken{otel_scope_membership_replica_id="b"}', values: "0x7 1 0x12" }
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: MembershipInvariantBroken
+        exp_alerts:
+          - exp_labels: { severity: warning, otel_scope_membership_replica_id: a }
+            exp_annotations:
+              summary: The state of replica a breaks an invariant.
+              description: The command 'membership health' names the records. Correct them as the repair guide describes, and report the bug.
+      - { eval_time: 12m, alertname: MembershipInvariantBroken, exp_alerts: [] }
+
   - name: a replica with many troubles
     interval: 1m
     input_series:
@@ -94,6 +110,7 @@ tests:
       - { series: 'up{job="membership",instance="a:9464"}', values: "1x30" }
       - { series: 'membership_raft_has_leader{otel_scope_membership_cluster_id="ops",otel_scope_membership_replica_id="a"}', values: "1x30" }
       - { series: 'membership_fenced{otel_scope_membership_replica_id="a"}', values: "0x30" }
+      - { series: 'membership_invariants_broken{otel_scope_membership_replica_id="a"}', values: "0x30" }
       - { series: 'membership_raft_term{otel_scope_membership_replica_id="a"}', values: "1x10 2x19" }
       - { series: 'membership_apply_lag{otel_scope_membership_replica_id="a"}', values: "3x30" }
       - { series: 'membership_log_fsync_duration_seconds_sum{otel_scope_membership_replica_id="a"}', values: "0+1x30" }

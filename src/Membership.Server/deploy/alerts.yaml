@@ -36,6 +36,14 @@ groups:
           summary: Replica {{ $labels.otel_scope_membership_replica_id }} does not serve. Its state may be wrong, or it has stopped permanently.
           description: See its log and 'membership health' for the next step.
 
+      - alert: MembershipInvariantBroken
+        expr: membership_invariants_broken == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The state of replica {{ $labels.otel_scope_membership_replica_id }} breaks an invariant.
+          description: The command 'membership health' names the records. Correct them as the repair guide describes, and report the bug.
+
       - alert: MembershipElectionsRepeat
         expr: changes(membership_raft_term[15m]) > 4
         for: 5m
