@@ -105,7 +105,7 @@ internal static class AuditCommands
         var (file, backup) = (context.Get(Export), context.Get(BackupFile));
         if (file == OutputPath.Standard && backup == file)
             throw ToolException.WrongArgument("only one file can come from the standard input, name the other one");
-        var trail = backup is null ? [] : TrailOf(await context.ReadAsync("reading", _ => OfflineCommand.ReadBackup(backup)));
+        var trail = backup is null ? [] : TrailOf(await context.ReadAsync("reading", _ => OfflineCommand.RequireInvariants(OfflineCommand.ReadBackup(backup))));
         var (chain, isInBackup) = await context.ReadAsync("verifying", progress => Verify(file, trail, progress));
         var last = chain.Last ?? throw Broken($"{file} has no records");
         var hash = Convert.ToHexStringLower(last.Hash.Span);

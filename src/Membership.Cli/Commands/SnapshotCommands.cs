@@ -39,7 +39,7 @@ internal static class SnapshotCommands
             "snapshot verify", "Verifies a backup's checksums, digest and state invariants (offline).", [OfflineCommand.Backup],
             async context =>
             {
-                var backup = await ReadAsync(context, isStrict: true);
+                var backup = OfflineCommand.RequireInvariants(await ReadAsync(context));
                 context.Show(new Fields { { "file", backup.Path }, { "verdict", "whole" }, { "sha256", backup.Sha256 } }.With(StateFields.Of(backup.State)));
             }),
 
@@ -47,14 +47,13 @@ internal static class SnapshotCommands
             "snapshot inspect", "Verifies a backup and summarizes its contents (offline).", [OfflineCommand.Backup],
             async context =>
             {
-                var backup = await ReadAsync(context, isStrict: false);
+                var backup = await ReadAsync(context);
                 var needed = NeededSecret.Of(backup.State);
                 context.Show(new Fields { { "file", backup.Path }, { "size", backup.Bytes }, { "sha256", backup.Sha256 } }
                     .With(StateFields.Of(backup.State))
                     .With(new() { { "records", backup.Header.RecordCount }, { "secret", Describe(needed) }, { "secrets", needed.IdStarts } })
                     .With(StateFields.CountsOf(backup.State)));
-                if (backup.State.BrokenAtLoad is not null)
-                    throw new ToolException(ExitCode.Corrupt, "snapshot_damaged", "the backup breaks an invariant, restore it only if you have no other");
+                OfflineCommand.RequireInvariants(backup);
             }),
 
         new OfflineCommand(
@@ -72,12 +71,8 @@ internal static class SnapshotCommands
         return (await context.Terminal.WithProgressAsync("reading", progress => SaveFromAnyAsync(registry, file, revision, progress, context.Cancel))).State;
     }
 
-    private static async Task<Backup> ReadAsync(CommandContext context, bool isStrict)
-    {
-        var backup = await context.ReadAsync("reading", _ => OfflineCommand.ReadBackup(context.Get(OfflineCommand.Backup), isStrict));
-        OfflineCommand.WarnOfInvariants(context, backup.State.BrokenAtLoad);
-        return backup;
-    }
+    private static async Task<Backup> ReadAsync(CommandContext context) =>
+        await context.ReadAsync("reading", _ => OfflineCommand.ReadBackup(context.Get(OfflineCommand.Backup)));
 
     private static async Task SaveAsync(CommandContext context, RegistryConnection registry)
     {
@@ -139,7 +134,8 @@ internal static class SnapshotCommands
         {
             OtherSecretId = secret?.Other?.Id,
         };
-        var backup = await ReadAsync(context, isStrict: false);
+        var backup = await ReadAsync(context);
+        OfflineCommand.WarnOfInvariants(context, backup.State.BrokenAtLoad);
         if (backup.Header.ClusterId == cluster.ClusterId)
         {
             context.Confirm(

@@ -14,21 +14,28 @@ namespace Membership.Cli.Files;
 internal sealed class OfflineCommand(string path, string description, IEnumerable<Symbol> symbols, Func<CommandContext, Task> runAsync)
     : ToolCommand(path, description, symbols, context => RunAsync(context, runAsync))
 {
+    private const string InvariantAdvice = "correct these records in the running cluster as the repair guide describes, and report the bug";
+
     public static Argument<string> Folder { get; } = new("FOLDER") { Description = "a stopped replica's data folder, or a copy of it" };
 
     public static Argument<string> Backup { get; } = new("FILE") { Description = "the backup file; - for stdin" };
 
-    /// <summary>Reads and checks a backup. Unless <paramref name="isStrict"/> is set, its state may break invariants.</summary>
+    /// <summary>Reads and checks a backup. Its state may break invariants.</summary>
     /// <exception cref="OfflineException">The backup is damaged or cannot be read.</exception>
-    public static Backup ReadBackup(string file, bool isStrict = true) => file == OutputPath.Standard
-        ? Replication.Offline.Backup.Read(Console.OpenStandardInput(), file, isStrict)
-        : Replication.Offline.Backup.Read(file, isStrict);
+    public static Backup ReadBackup(string file) => file == OutputPath.Standard
+        ? Replication.Offline.Backup.Read(Console.OpenStandardInput(), file, isStrict: false)
+        : Replication.Offline.Backup.Read(file, isStrict: false);
+
+    /// <summary>Returns the backup, unless its state breaks an invariant.</summary>
+    /// <exception cref="ToolException">The state breaks an invariant.</exception>
+    public static Backup RequireInvariants(Backup backup) => backup.State.BrokenAtLoad is not { } broken ? backup : throw new ToolException(
+        ExitCode.Corrupt, "snapshot_damaged", $"'{backup.Path}' is intact and can be restored, but breaks an invariant ({broken}), {InvariantAdvice}");
 
     /// <summary>Warns about the invariants that a state breaks, unless there are none.</summary>
     public static void WarnOfInvariants(CommandContext context, string? broken)
     {
         if (broken is null) return;
-        context.Terminal.WriteError($"warning: the state is intact but breaks an invariant ({broken}), correct these records and report the bug");
+        context.Terminal.WriteError($"warning: the state is intact but breaks an invariant ({broken}), {InvariantAdvice}");
     }
 
     private static async Task RunAsync(CommandContext context, Func<CommandContext, Task> runAsync)
