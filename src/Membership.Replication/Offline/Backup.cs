@@ -13,6 +13,9 @@ namespace Membership.Replication.Offline;
 /// <param name="State">The state.</param>
 public sealed record Backup(string Path, long Bytes, string Sha256, SnapshotHeader Header, MembershipState State)
 {
+    /// <summary>True when the file is intact, but its state breaks an invariant.</summary>
+    internal bool BreaksInvariant => State.BrokenAtLoad is not null;
+
     /// <summary>
     /// Reads and verifies a file: every checksum, the digest and all invariants of the state. If the file still has the name that a replica gives to its
     /// snapshots, the name is checked, too.

@@ -15,6 +15,9 @@ internal sealed record BackupFolder(string Path, string ClusterId, string Replic
     private const string Time = "yyyyMMdd'T'HHmmss'Z'";
     private const string Extension = ".snapshot";
 
+    // The backups that this object has saved since its last valid one. Finding out whether any other file breaks an invariant would take a full read.
+    private readonly HashSet<string> _broken = [];
+
     // Ids contain no dot, so the names of two replicas never share this prefix.
     private string Prefix => $"{ClusterId}.{ReplicaId}.";
 
@@ -29,23 +32,34 @@ internal sealed record BackupFolder(string Path, string ClusterId, string Replic
     {
         DurableFolder.Create(Path);
         var name = $"{Prefix}{now.UtcDateTime.ToString(Time, CultureInfo.InvariantCulture)}{Extension}";
-        return Backup.Write(state, System.IO.Path.Combine(Path, name), isStrict: false);
+        var file = System.IO.Path.Combine(Path, name);
+        var backup = Backup.Write(state, file, isStrict: false);
+        if (backup.BreaksInvariant) _broken.Add(file);
+        else _broken.Clear();
+        return backup;
     }
 
     /// <summary>
     /// Deletes the oldest backups that the saved state has superseded, and unfinished files of a program that ended during a backup. A backup of another
-    /// founding or of a later revision may be the only copy of its data, so it stays.
+    /// founding or of a later revision may be the only copy of its data, so it stays. After <see cref="Save"/> has found a broken invariant, only backups
+    /// that are known to break one are deleted.
     /// </summary>
     /// <param name="kept">The number of superseded backups to keep, including the saved one.</param>
     /// <param name="saved">The state of the newest backup.</param>
     /// <param name="now">The time.</param>
-    /// <returns>The files that stay because the state has not superseded them.</returns>
+    /// <returns>The files that stay because they are unreadable, or of another founding or a later revision.</returns>
     /// <exception cref="IOException">A file cannot be deleted.</exception>
     /// <exception cref="UnauthorizedAccessException">The program may not delete a file.</exception>
     public IReadOnlyList<string> Prune(int kept, MembershipState saved, DateTimeOffset now)
     {
         var backups = Find(now).Select(backup => (backup.File, Origin: OriginOf(backup.File))).ToLookup(backup => backup.Origin?.Precedes(saved) is true);
-        foreach (var (file, _) in backups[true].OrderByDescending(backup => backup.Origin!.Header.Revision).Skip(kept)) File.Delete(file);
+        var superseded = backups[true].Where(backup => _broken.Count == 0 || _broken.Contains(backup.File));
+        foreach (var (file, _) in superseded.OrderByDescending(backup => backup.Origin!.Header.Revision).Skip(kept))
+        {
+            File.Delete(file);
+            _broken.Remove(file);
+        }
+
         foreach (var file in Directory.GetFiles(Path, $"{Prefix}*{Extension}.*.tmp")) File.Delete(file);
         return [.. backups[false].Select(backup => backup.File)];
     }
