@@ -11,7 +11,7 @@ namespace Membership.Replication.Jobs;
 /// <param name="logger">The logger.</param>
 internal sealed class MissingJobMonitor(string name, ILogger logger)
 {
-    /// <summary>The number of checks for which a rollout may leave the leader without the job. Unlike elapsed time, it ignores pauses of this process.</summary>
+    /// <summary>The number of checks for which a rollout may leave the leader without the job. Unlike a timer, it ignores process pauses.</summary>
     public const int GraceChecks = 30;
 
     private const string Remedy = "Register it on every voter, and run membership-server only as a reader. "

@@ -9,7 +9,7 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.Jobs;
 
 /// <summary>Hosts that register a job or a subscription which the leader does not run. A replica without a host stands in for a server.</summary>
-public sealed class MissingJobTests(ITestOutputHelper output) : IAsyncLifetime
+public sealed class MissingJobTests(ITestOutputHelper output) : IAsyncLifetime, IAsyncDisposable
 {
     private const int JobIsNotRunning = 230;
 
@@ -19,7 +19,9 @@ public sealed class MissingJobTests(ITestOutputHelper output) : IAsyncLifetime
 
     public Task InitializeAsync() => _group.StartAllAsync();
 
-    public async Task DisposeAsync()
+    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
+
+    public async ValueTask DisposeAsync()
     {
         foreach (var host in _hosts)
         {
