@@ -12,7 +12,7 @@ internal static class Obstacles
 
     private static string Reason(PeerStatus? status) => status switch
     {
-        null => "does not respond this replica, so check the link between them, start it, or remove it first",
+        null => "does not respond to this replica, so check the link between them, start it, or remove it first",
         { IsClosed: true } => "is starting or stopping",
         { Fault: { } fault } => $"has stopped with {fault}, so repair it or remove it first",
         { IsVoter: false } => "has no vote, so remove it first and add it again",

@@ -12,7 +12,7 @@ public sealed class WipedReplicaTests(ITestOutputHelper output)
 {
     [Theory]
     [InlineData(true, "has no vote")]
-    [InlineData(false, "does not respond")]
+    [InlineData(false, "does not respond to this replica")]
     public async Task A_change_that_would_rely_on_the_replica_is_refused_and_names_it(bool isRunning, string reason)
     {
         await using var group = new ReplicaGroup(output, 3);
