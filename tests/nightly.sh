@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs the third tier of tests: random seeds and large sizes.
 # tests/nightly.sh DURATION [CLUSTERS] runs for 30s, 10m or 2h: half of the time the random tests and the simulator, then the fault harness on one or several clusters.
-# Between the two, the upgrades from all releases and tests/Scripts/distant-readers.sh take about ten minutes more.
+# Between the two, the upgrades from earlier releases and tests/Scripts/distant-readers.sh take about ten minutes more.
 # tests/nightly.sh --faults DURATION [CLUSTERS] runs only the fault harness. MEMBERSHIP_VOTERS=5 gives its clusters five voters instead of three.
 # tests/nightly.sh --seed SEED repeats one run of the fault harness.
 # After a failure the exit code is 1. A failed test prints its seed, and artifacts/faults/SEED-TIME contains the files of a violation.
