@@ -23,12 +23,16 @@ jobs:
       minutes: 40
       output: artifacts/packages
 
-  # Only this job gets the API key. It pushes the packages that were tested, and builds nothing.
+  # Only this job can obtain an API key. It pushes the packages that were tested, and builds nothing.
   publish:
     needs: [test, pack]
     runs-on: ubuntu-24.04
     timeout-minutes: 15
+    # NuGet's trusted publishing policy names this environment and this file, so update it if you rename either.
     environment: release
+    permissions:
+      contents: read
+      id-token: write
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-dotnet@v5
@@ -38,7 +42,12 @@ jobs:
         with:
           name: pack-output
           path: artifacts/packages
+      # Exchanges the job's OIDC token for an API key that expires after an hour.
+      - uses: NuGet/login@v1
+        id: login
+        with:
+          user: ${{ vars.NUGET_USER }}
       # A conflict fails the first attempt. Rerunning the job completes an interrupted push.
       - run: .ci/publish push nuget.org --api-key "${NUGET_API_KEY:?}" ${{ github.run_attempt != '1' && '--skip-duplicate' || '' }}
         env:
-          NUGET_API_KEY: ${{ secrets.NUGET_API_KEY }}
+          NUGET_API_KEY: ${{ steps.login.outputs.NUGET_API_KEY }}
