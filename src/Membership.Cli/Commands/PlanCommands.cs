@@ -74,9 +74,9 @@ internal static class PlanCommands
         if (plan.Steps > 0)
         {
             if (context.Get(PlanId) is { } id && id != plan.Id) throw StalePlan();
-            var confirmed = plan.Id;
+            var confirmed = plan;
             if (await ConfirmAsync(context, registry, plan)) plan = await MakeAsync(context, registry, file);
-            if (plan.Id != confirmed) throw StalePlan();
+            if (plan.Id != confirmed.Id && !plan.Matches(confirmed)) throw StalePlan();
             await WriteAsync(context, registry, file, plan);
         }
 

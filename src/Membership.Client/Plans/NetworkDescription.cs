@@ -50,7 +50,10 @@ public sealed record MemberDescription(NodeId Node, Role? Role = null, IReadOnly
     /// <summary>The expiry of the membership: a date, or <see cref="Membership.Expiry.Never"/>. After the date, the node is not meant to be a member.</summary>
     public Expiry? Expiry { get; init; }
 
-    /// <summary>True to skip the member when its node is not registered. An export sets it for nodes that expire, such as ephemeral ones.</summary>
+    /// <summary>
+    /// True to skip the member when its node is not registered, or departs while the plan runs. An export sets it for nodes that expire, such as ephemeral
+    /// ones.
+    /// </summary>
     public bool IsOptional { get; init; }
 
     /// <summary>True to suspend the member in this network. False changes nothing, because a plan never resumes a member.</summary>

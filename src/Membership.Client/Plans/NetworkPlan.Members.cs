@@ -27,6 +27,10 @@ internal sealed partial class NetworkPlan
     // The present owner, when the described one has expired or is gone.
     private NodeId? _successor;
 
+    /// <summary>The members that the plan can do without. An owner is not among them, because its departure promotes another member.</summary>
+    public IEnumerable<NodeId> OptionalMembers =>
+        (_wanted.Members ?? []).Where(member => member.IsOptional).Select(member => member.Node).Except(new[] { _formerOwner, Owner }.OfType<NodeId>());
+
     private NodeId? Owner => _members.Where(member => member.Value.Role == Role.Owner).Select(member => (NodeId?)member.Key).FirstOrDefault();
 
     private static string TextOf(Expiry expiry) =>
@@ -58,7 +62,7 @@ internal sealed partial class NetworkPlan
         {
             if (_basis.HasExpired(member) && _held.ContainsKey(member.Node)) removed.Add(member.Node);
             else if (_basis.HasExpired(member)) Remark($"is skipped, because it expired at {TextOf(member.Expiry!.Value)}", member.Node);
-            else if (_basis.IsGone(member)) Remark("is skipped, because it is not registered", member.Node);
+            else if (_basis.IsGone(member)) Remark(PlanDepartures.Remark, member.Node);
         }
 
         var named = described.Select(member => member.Node).ToHashSet();
@@ -114,6 +118,7 @@ internal sealed partial class NetworkPlan
         Note("loses access", node, AccessEffect.Loses);
         Removes(all => all.OfMember(node, leaves: true));
         Add("members", (all, network) => all.LeaveNetwork(node, network), growth: -PlanLimits.BytesOf(_members[node].Tags));
+        Steps[^1] = Steps[^1] with { Node = node };
         _members.Remove(node);
     }
 
@@ -176,6 +181,9 @@ internal sealed partial class NetworkPlan
 
         // A node that has joined since the plan could have an end or another role.
         if (!isMember && !Id.IsBackbone) _guards.Add(Condition.Absent(Scope.Of(Id, node)));
+
+        // An earlier part can have had the member's condition. If the member was kicked since, this step would readmit it.
+        if (_order is not null && _held.ContainsKey(node) && !_unguarded.Contains(node)) _guards.Add(Condition.Exists(Scope.Of(Id, node)));
         Guard(node);
         var first = Steps.Count;
         Add(isMember ? "role" : "node_id", (all, network) => all.SetMember(network, node, role), node, growth: isMember ? null : PlanLimits.BytesOf([]));

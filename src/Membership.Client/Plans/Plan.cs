@@ -9,20 +9,22 @@ public sealed class Plan
     private readonly IMembership _membership;
     private readonly IReadOnlyList<NetworkPlan> _all;
     private readonly PlanBasis _basis;
+    private readonly PlanDepartures _departures;
 
-    // Null when one transaction cannot hold the plan.
-    private readonly PlanBatch? _whole;
+    // Computes the id without some nodes.
+    private readonly Func<HashSet<NodeId>, string> _idWithout;
 
     // The networks that have steps, in the order in which they are applied.
     private IReadOnlyList<NetworkPlan> _networks;
 
-    internal Plan(IMembership membership, IReadOnlyList<NetworkPlan> networks, PlanBasis basis, string id)
+    internal Plan(IMembership membership, IReadOnlyList<NetworkPlan> networks, PlanBasis basis, Func<HashSet<NodeId>, string> idWithout)
     {
         _all = networks;
         _basis = basis;
-        _whole = new(basis.StepsMax);
-        (_membership, _networks, Id) = (membership, [.. networks.Where(network => network.Steps.Count > 0)], id);
-        if (!_networks.All(network => _whole.Fill(network.Steps, network.Id) == network.Steps.Count)) _whole = null;
+        _departures = new(membership, networks);
+        _idWithout = idWithout;
+        (_membership, _networks, Id) = (membership, [.. networks.Where(network => network.Steps.Count > 0)], idWithout([]));
+        IsAtomic = FillWhole(new(basis.StepsMax)) == Steps;
     }
 
     /// <summary>
@@ -34,7 +36,7 @@ public sealed class Plan
     /// <summary>The id of the cluster; null when the registry does not report it.</summary>
     public string? Cluster { get; internal init; }
 
-    /// <summary>The differences that the plan removes, by network.</summary>
+    /// <summary>The differences that the plan removes, by network. If an optional member departs, a remark replaces its changes.</summary>
     public IReadOnlyList<PlannedChange> Changes { get; private set; } = [];
 
     /// <summary>The differences that stay, such as temporary members that the description lacks, and the side effects on tokens and join keys.</summary>
@@ -43,29 +45,32 @@ public sealed class Plan
     /// <summary>The number of networks that the plan deletes.</summary>
     public int DeletedNetworks => _networks.Count(network => network.IsDeletion);
 
-    /// <summary>The number of steps.</summary>
+    /// <summary>The number of steps, including those of optional members that have departed since they were read.</summary>
     public int Steps => _networks.Sum(network => network.Steps.Count);
 
     /// <summary>True when one transaction holds all steps with their conditions.</summary>
-    public bool IsAtomic => _whole is not null;
+    public bool IsAtomic { get; }
 
     /// <summary>The pairs of peers that all networks gain and lose.</summary>
     internal PeerChange Peers => new(_networks.Sum(network => network.Peers.Gained), _networks.Sum(network => network.Peers.Lost));
 
-    /// <summary>Makes all changes in one transaction, unless the settings of their networks or the affected members have changed since the plan.</summary>
+    /// <summary>
+    /// Makes all changes in one transaction, unless the settings of their networks or the affected members have changed since the plan. Optional members
+    /// that are no longer registered are skipped, except for owners.
+    /// </summary>
     /// <exception cref="InvalidOperationException">The plan is not <see cref="IsAtomic"/>.</exception>
     /// <exception cref="MembershipRequestException">The request failed. With <c>condition_failed</c>, make a new plan.</exception>
     /// <exception cref="PlanException">The registry rejected a step.</exception>
     public async Task ApplyAsync(CancellationToken cancel = default)
     {
-        if (_whole is null) throw new InvalidOperationException($"One transaction cannot hold the {Steps} steps: use {nameof(ApplyInPartsAsync)}.");
-        if (Steps > 0) _whole.Require(await _membership.RunTransactionAsync(_whole.Transaction, cancel).ConfigureAwait(false));
+        if (!IsAtomic) throw new InvalidOperationException($"One transaction cannot hold the {Steps} steps: use {nameof(ApplyInPartsAsync)}.");
+        await SendAsync(FillWhole, _membership.RunTransactionAsync, cancel).ConfigureAwait(false);
     }
 
     /// <summary>
     /// Makes the changes network by network, each in as few transactions as possible. After a failure, the earlier transactions stay in effect, and a new plan
     /// has the rest. Between the transactions, members keep the peers that they have both before and after the plan, unless <see cref="Remarks"/> says
-    /// otherwise.
+    /// otherwise. Optional members are skipped as in <see cref="ApplyAsync"/>.
     /// </summary>
     /// <param name="progress">Receives the name of each finished network.</param>
     /// <param name="cancel">Cancels the work.</param>
@@ -86,25 +91,34 @@ public sealed class Plan
         {
             var id = network.Id;
             var done = 0;
-            foreach (var part in network.Parts())
+            while (done < network.Steps.Count)
             {
-                var batch = new PlanBatch();
-                done += batch.Fill(part, id);
-                id = batch.IdOf(network.Name, batch.Require(await _membership.RunTransactionAsync(batch.Transaction, cancel).ConfigureAwait(false)));
-                yield return (network.Name, part.Count, done == network.Steps.Count);
+                var part = await SendAsync(batch => batch.Fill(network.Steps.Skip(done), id), _membership.RunTransactionAsync, cancel).ConfigureAwait(false);
+                if (part.Result is { } result) id = part.Batch.IdOf(network.Name, result);
+                done += part.Steps;
+                yield return (network.Name, part.Steps, done == network.Steps.Count);
             }
         }
+    }
+
+    /// <summary>Returns true when this plan differs from an earlier one at most in the optional members that have departed.</summary>
+    internal bool Matches(Plan earlier)
+    {
+        var missing = _departures.Optional.Where(member => _basis.Nodes.GetValueOrDefault(member.Node) == NodeStanding.Gone);
+        HashSet<NodeId> departed = [.. missing.Concat(_departures.Skipped).Select(member => member.Node)];
+        return _idWithout(departed) == earlier._idWithout(departed);
     }
 
     /// <summary>Checks all changes by dry runs, and lists their effects.</summary>
     internal async Task PreviewAsync(IEnumerable<PlanRemark> remarks, CancellationToken cancel)
     {
         List<Event> events = [];
-        var trials = _whole is null ? PlanTrials.Of(_networks, _basis) : [_whole];
-        foreach (var batch in trials.Where(batch => batch.Transaction.Count > 0))
+        foreach (var fill in IsAtomic ? [FillWhole] : PlanTrials.Of(_networks, _basis))
         {
+            var trial = await SendAsync(fill, _membership.DryRunAsync, cancel).ConfigureAwait(false);
+            if (trial.Result is not { } run) continue;
+
             // The preview needs none of the events that most members have.
-            var run = batch.Require(await _membership.DryRunAsync(batch.Transaction, cancel).ConfigureAwait(false));
             events.AddRange(OptionalReads.EventsOf(run).Where(one => one is not (MemberTagsChanged or NetworkJoined or NetworkLeft)));
         }
 
@@ -119,6 +133,35 @@ public sealed class Plan
         }
 
         Remarks = [.. _all.SelectMany(network => network.Remarks), .. remarks];
+        ShowSkipped();
+    }
+
+    private int FillWhole(PlanBatch batch) => _networks.Sum(network => batch.Fill(network.Steps, network.Id));
+
+    // Sends a transaction, and retries it without the optional members that have departed. The result is null when no step is left.
+    private async Task<(PlanBatch Batch, int Steps, T? Result)> SendAsync<T>(
+        Func<PlanBatch, int> fill, Func<Transaction, CancellationToken, Task<ClientOutcome<T>>> send, CancellationToken cancel)
+        where T : class
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            var batch = new PlanBatch(_basis.StepsMax, _departures.Skipped);
+            var steps = fill(batch);
+            if (batch.Transaction.Count == 0) return (batch, steps, null);
+            var outcome = await send(batch.Transaction, cancel).ConfigureAwait(false);
+            var retries = batch.FindRejected(outcome) is { } member && await _departures.TrySkipAsync(member, batch, attempt, cancel).ConfigureAwait(false);
+            if (!retries) return (batch, steps, batch.Require(outcome));
+            ShowSkipped();
+        }
+    }
+
+    private void ShowSkipped()
+    {
+        var skips = _departures.Skipped.Select(member => new PlanRemark(member.Network, member.Node, PlanDepartures.Remark));
+        Changes = [.. Changes.Where(change => !IsSkipped(change.Network, change.Node))];
+        Remarks = [.. Remarks.Where(remark => !IsSkipped(remark.Network, remark.Node)), .. skips];
+
+        bool IsSkipped(string network, NodeId? node) => node is { } id && _departures.Skipped.Contains(new(network, id));
     }
 
     // The safest order adds before it removes. If the limits do not allow that, they may still allow the order of the description.

@@ -10,8 +10,8 @@ internal static class PlanTrials
     // A member takes up to four steps. The rest of the transaction is for the settings and the owners.
     private const int MembersMax = 240;
 
-    /// <summary>Returns transactions that together contain every change of the networks.</summary>
-    public static IEnumerable<PlanBatch> Of(IReadOnlyList<NetworkPlan> networks, PlanBasis basis)
+    /// <summary>Returns functions that each fill one transaction. Together, these contain every change of the networks.</summary>
+    public static IEnumerable<Func<PlanBatch, int>> Of(IReadOnlyList<NetworkPlan> networks, PlanBasis basis)
     {
         var freed = networks.Where(network => network.IsRenamed).Select(network => network.Held!.Settings.Name).ToHashSet(StringComparer.Ordinal);
         foreach (var network in networks)
@@ -20,10 +20,8 @@ internal static class PlanTrials
             var name = freed.Contains(network.Name) ? $"trial-{Guid.NewGuid():N}" : network.Name;
             foreach (var steps in network.IsDeletion ? [network.Steps] : Slices(network, name, basis))
             {
-                var batch = new PlanBatch();
                 var unit = steps.Select((step, at) => step with { Place = step.Place with { Network = network.Name }, NeedsNext = at < steps.Count - 1 });
-                batch.Fill(unit, network.Id);
-                yield return batch;
+                yield return batch => batch.Fill(unit, network.Id);
             }
         }
     }

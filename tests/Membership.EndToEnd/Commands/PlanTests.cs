@@ -168,6 +168,23 @@ public sealed class PlanTests(RunningCluster cluster) : IClassFixture<RunningClu
         (await cluster.RunAsync($"apply {file} --yes --plan {id}")).Failed(ExitCode.Refused, "condition_failed");
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_confirmation_outlasts_the_departure_of_an_optional_member_but_not_a_kick(bool departs)
+    {
+        var (network, _) = await cluster.CreateAsync();
+        var name = (await cluster.Client.GetNetworkAsync(network)).Require().Name;
+        var node = (await cluster.JoinAsync(network)).Id;
+        var file = cluster.Write($$"""{"networks":[{"name":"{{name}}","description":"new","members":[{"node_id":{{node}},"tags":["a"],"optional":true}]}]}""");
+        var change = departs ? new Client.Transaction().DeregisterNode(node) : new Client.Transaction().KickMember(network, node);
+
+        var run = await cluster.AnswerAsync(_ => cluster.Client.RunTransactionAsync(change).GetAwaiter().GetResult().IsDone, $"apply {file}");
+
+        Assert.Equal(departs ? ExitCode.Ok : ExitCode.Refused, run.ExitCode);
+        Assert.Equal(departs ? "new" : "", (await cluster.Client.GetNetworkAsync(network)).Require().Description);
+    }
+
     [Fact]
     public async Task A_plan_with_more_members_than_the_limit_is_refused_before_any_step()
     {

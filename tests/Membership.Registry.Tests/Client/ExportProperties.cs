@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using FsCheck;
 using FsCheck.Fluent;
 using Membership.Client;
@@ -5,7 +6,10 @@ using Membership.Testing;
 
 namespace Membership.Registry.Tests.Client;
 
-/// <summary>Each case builds a random network, exports it, changes it with individual commands, and rolls back by applying the export.</summary>
+/// <summary>
+/// Each case builds a random network, exports it, changes it with individual commands, and rolls back by applying the export. Leased machines come and go at
+/// every stage of the rollback.
+/// </summary>
 [Trait("Category", "Extended")]
 public sealed class ExportProperties : IAsyncLifetime
 {
@@ -35,12 +39,19 @@ public sealed class ExportProperties : IAsyncLifetime
             new($"pre-assign {role} to {node}", (all, id) => all.SetRbacPreassignments(id, [new($"user-{node}", role)])))
         select edit;
 
+    private static readonly Gen<Turnover> Turnovers =
+        from stage in Gen.Elements<PlanStage?>(null, PlanStage.Reading, PlanStage.Validation, PlanStage.Writing, PlanStage.Writing)
+        from request in Gen.Elements(0, 0, 1, 2, 4)
+        from isReplaced in Gen.Elements(true, false)
+        select new Turnover(stage, request, isReplaced);
+
     private static readonly Gen<Rollback> Rollbacks =
         from stepsMax in Gen.Elements(1, 2, 3, 1_000)
         from departed in Gen.Elements(0, 0, 1, 2)
         from isRenamed in Gen.Elements(true, false)
         from isInterrupted in Gen.Elements(true, false)
-        select new Rollback(stepsMax, departed, isRenamed, isInterrupted);
+        from leased in Gen.Elements(0, 2, 5)
+        select new Rollback(stepsMax, departed, isRenamed, isInterrupted, leased);
 
     private MembershipTestCluster _cluster = null!;
 
@@ -62,23 +73,26 @@ public sealed class ExportProperties : IAsyncLifetime
     public void An_export_restores_the_network_and_its_peers_and_the_plan_lists_each_exception() => Check.One(
         Config.QuickThrowOnFailure.WithMaxTest(Seed.Cases ?? 60).WithReplay((ulong)Seed.Value, 0x9E3779B97F4A7C15).WithQuietOnSuccess(true),
         Prop.ForAll(
-            Edits.ArrayOf(10).ToArbitrary(), Gen.Elements(2, 16, 16).SelectMany(count => Edits.ArrayOf(count)).ToArbitrary(), Rollbacks.ToArbitrary(),
-            (earlier, later, rollback) => Task.Run(() => CheckAsync(earlier, later, rollback)).GetAwaiter().GetResult()));
+            Edits.ArrayOf(10).ToArbitrary(), Gen.Elements(2, 16, 16).SelectMany(count => Edits.ArrayOf(count)).ToArbitrary(),
+            Rollbacks.Zip(Turnovers.ListOf(4)).ToArbitrary(),
+            (earlier, later, run) => Task.Run(() => CheckAsync(earlier, later, run.Item1, run.Item2)).GetAwaiter().GetResult()));
 
-    private static string[] ContentOf(NetworkDescription network) =>
+    private static string[] ContentOf(NetworkDescription network, HashSet<NodeId> transient) =>
     [
         $"{network with { AllowedPorts = null, Roles = null, Members = null }} {string.Join(',', network.AllowedPorts!)} {string.Join(',', network.Roles!)}",
-        .. network.Members!.Where(member => !member.IsOptional).OrderBy(member => member.Node)
+        .. network.Members!.Where(member => !transient.Contains(member.Node)).OrderBy(member => member.Node)
             .Select(member => $"{member.Node} {member.Role} {string.Join(',', member.Tags!)}"),
     ];
 
-    private async Task CheckAsync(Edit[] earlier, Edit[] later, Rollback rollback)
+    private async Task CheckAsync(Edit[] earlier, Edit[] later, Rollback rollback, IEnumerable<Turnover> turnovers)
     {
         var id = (await Admin.CreateNetworkAsync(new() { Creator = Nodes[0], Name = "ops", Enterprise = true, JoinRule = JoinRule.Open })).Require().Network;
         foreach (var node in Nodes[1..]) (await Admin.JoinNetworkAsync(node, id)).Require();
         if (rollback.IsRenamed) await TagAllAsync(id, "a", "b");
         await EditAsync(id, earlier);
         var departed = await JoinAsync(id, rollback.Departed);
+        var key = (await Admin.CreateJoinKeyAsync(id, new() { Enrols = true, NodeLifetime = TimeSpan.FromDays(1), Tags = ["b"] })).Require().Key;
+        var leased = await EnrolAsync(key, rollback.Leased);
         var export = await Admin.ExportAsync();
         var original = await ReadPeersAsync();
 
@@ -88,17 +102,22 @@ public sealed class ExportProperties : IAsyncLifetime
         exempt.UnionWith(departed);
         foreach (var node in departed) (await Admin.DeregisterNodeAsync(node)).Require();
         if (rollback.IsRenamed) await TagAllAsync(id, "x", "y");
+        foreach (var node in leased) (await Admin.SetMemberTagsAsync(id, node, ["y"])).Require();
+        foreach (var node in leased.Skip(1).Take(1)) (await Admin.LeaveNetworkAsync(node, id)).Require();
         await EditAsync(id, later);
         if (departed.Count > 0) export = [await SkipAsync(export[0], departed, rollback)];
         await ResumeOwnerIfRequiredAsync(id, export);
         var changed = await ReadPeersAsync();
-        var plan = await RollBackAsync(export, rollback);
+        var owner = await Admin.EnumerateNodesAsync(id).SingleAsync(member => member.Role == Role.Owner);
+        var (plan, transient) = await RollBackAsync(export, rollback, turnovers, new(leased.Where(node => node != owner.Node)), key);
 
+        exempt.UnionWith(transient);
+        transient.UnionWith(departed);
         var restored = await ReadPeersAsync();
         exempt.UnionWith(plan.Remarks.Where(remark => remark.Text.Contains("suspended", StringComparison.Ordinal)).Select(remark => remark.Node!.Value));
         Assert.Equal(original.Where(IsCompared), restored.Where(IsCompared));
-        Assert.Equal(ContentOf(export[0]), ContentOf((await Admin.ExportAsync())[0]));
-        Assert.Equal(new PeerChange(restored.Except(changed).Count(), changed.Except(restored).Count()), plan.Peers);
+        Assert.Equal(ContentOf(export[0], transient), ContentOf((await Admin.ExportAsync())[0], transient));
+        if (leased.Count == 0) Assert.Equal(new PeerChange(restored.Except(changed).Count(), changed.Except(restored).Count()), plan.Peers);
 
         (await Admin.DeleteNetworkAsync(id)).Require();
         foreach (var node in Nodes) (await Admin.SetNodeSuspendedAsync(node, suspended: false)).Require();
@@ -109,13 +128,44 @@ public sealed class ExportProperties : IAsyncLifetime
         bool IsCompared((NodeId One, NodeId Other) pair) => !exempt.Contains(pair.One) && !exempt.Contains(pair.Other);
     }
 
-    // Returns the first plan.
-    private async Task<Plan> RollBackAsync(IReadOnlyList<NetworkDescription> export, Rollback rollback)
+    // Returns the first plan, and the machines that came or went.
+    private async Task<(Plan, HashSet<NodeId>)> RollBackAsync(
+        IReadOnlyList<NetworkDescription> export, Rollback rollback, IEnumerable<Turnover> turnovers, ConcurrentQueue<NodeId> leased, string key)
     {
-        var run = new PartRecorder(Admin, Nodes);
+        ConcurrentBag<NodeId> transient = [];
+        var registry = new PlanInterference(Admin);
+        foreach (var turnover in turnovers)
+        {
+            if (turnover.Stage is { } stage) registry.Before(stage, turnover.Request, () => TurnOverAsync(turnover));
+            else await TurnOverAsync(turnover);
+        }
+
+        var run = new PartRecorder(registry, Nodes);
         await run.ApplyAsync(export, rollback.StepsMax, rollback.IsInterrupted);
-        run.AssertSafe();
-        return run.Plans[0];
+        run.AssertSafe([.. transient]);
+        return (run.Plans[0], [.. transient]);
+
+        // A machine arrives only in place of another, so that the exported member limit still holds.
+        async Task TurnOverAsync(Turnover turnover)
+        {
+            if (!leased.TryDequeue(out var node)) return;
+            (await Admin.DeregisterNodeAsync(node, allowReturn: true)).Require();
+            transient.Add(node);
+            foreach (var arrival in await EnrolAsync(key, turnover.IsReplaced ? 1 : 0)) transient.Add(arrival);
+        }
+    }
+
+    // A full network rejects the machines.
+    private async Task<List<NodeId>> EnrolAsync(string key, int count)
+    {
+        List<NodeId> enrolled = [];
+        for (var i = 0; i < count; i++)
+        {
+            var outcome = await Admin.EnrolNodeAsync(_cluster.NewKey(), key);
+            if (outcome.Code != Code.NetworkFull) enrolled.Add(outcome.Require().Node);
+        }
+
+        return enrolled;
     }
 
     private async Task TagAllAsync(NetworkId id, string server, string laptop)
@@ -142,7 +192,7 @@ public sealed class ExportProperties : IAsyncLifetime
         var error = await Assert.ThrowsAsync<PlanException>(() => MembershipPlans.MakePlanAsync(Admin, [export], prune: true, rollback.StepsMax, default));
         Assert.Equal(Code.NodeNotFound, error.Code);
         Assert.All(departed, node => Assert.Matches($@"\b{node}\b", error.Message));
-        return export with { Members = [.. export.Members!.Select(member => member with { IsOptional = departed.Contains(member.Node) })] };
+        return export with { Members = [.. export.Members!.Select(member => departed.Contains(member.Node) ? member with { IsOptional = true } : member)] };
     }
 
     // A suspended node cannot become the owner, so such a plan fails as a whole.
@@ -163,7 +213,10 @@ public sealed class ExportProperties : IAsyncLifetime
 
     private Task<List<(NodeId, NodeId)>> ReadPeersAsync() => PartRecorder.ReadPeersAsync(Admin, Nodes);
 
-    private sealed record Rollback(int StepsMax, int Departed, bool IsRenamed, bool IsInterrupted);
+    private sealed record Rollback(int StepsMax, int Departed, bool IsRenamed, bool IsInterrupted, int Leased);
+
+    // A leased machine departs before a request of this stage or, without a stage, before the plan.
+    private sealed record Turnover(PlanStage? Stage, int Request, bool IsReplaced);
 
     private sealed record Edit(string Text, Func<Transaction, NetworkId, Transaction> Add)
     {

@@ -38,8 +38,10 @@ internal sealed class PartRecorder(IMembership admin, NodeId[] nodes) : Forwardi
     }
 
     /// <summary>Checks that no part has granted a pair that neither end has, or dropped one of both ends without a warning.</summary>
-    public void AssertSafe()
+    /// <param name="transient">The machines that came or went meanwhile.</param>
+    public void AssertSafe(params NodeId[] transient)
     {
+        foreach (var state in _states) state.RemoveAll(pair => transient.Contains(pair.Item1) || transient.Contains(pair.Item2));
         Assert.All(_states, state => Assert.Empty(state.Except(_states[0]).Except(_states[^1])));
         if (!WasWarned) Assert.All(_states, state => Assert.Empty(_states[0].Intersect(_states[^1]).Except(state)));
     }
