@@ -85,14 +85,7 @@ internal static class NetworkCommands
             [Name, Owner, JoinRuleOption, .. JoinToken.Options, .. AdminToken.Options, IsEnterprise, Rules, ExprPolicy],
             CreateAsync),
 
-        new ChangeCommand(
-            "network delete", "Deletes a network with its members, tags and invites.", [Network, CommonOptions.Yes],
-            (context, registry) =>
-            {
-                var network = context.Get(Network);
-                context.Confirm($"network {network} will be deleted with its members, tags and invites");
-                return context.ShowAsync(registry.Client.DeleteNetworkAsync(network, context.Cancel), deleted => new() { { "network_id", deleted } });
-            }),
+        new ChangeCommand("network delete", "Deletes a network with its members, tags and invites.", [Network, CommonOptions.Yes], DeleteAsync),
 
         new ChangeCommand(
             "network rename", "Renames a network.", [Network, Name],
@@ -163,6 +156,16 @@ internal static class NetworkCommands
             { "enterprise", created.Enterprise },
             { "managed", created.Managed },
         });
+    }
+
+    private static async Task DeleteAsync(CommandContext context, RegistryConnection registry)
+    {
+        var network = context.Get(Network);
+        var found = context.WillAsk ? await new OptionalReads(registry.Client, context.Cancel).NetworkAsync(network) : null;
+        var name = found is null ? "" : $" ('{found.Name}')";
+        var members = found?.Members switch { null => "members", 1 => "1 member", var count => $"{count} members" };
+        context.Confirm($"network {network}{name} will be deleted with its {members}, tags and invites");
+        await context.ShowAsync(registry.Client.DeleteNetworkAsync(network, context.Cancel), deleted => new() { { "network_id", deleted } });
     }
 
     private static string? ReadJoinToken(CommandContext context, JoinRule rule, string remedy)

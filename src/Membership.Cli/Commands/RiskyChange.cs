@@ -113,7 +113,7 @@ internal sealed class RiskyChange(CommandContext context, RegistryConnection reg
             Leaving = Leaving is { } leaving ? [leaving] : [],
             Suspending = Suspending is { } suspending ? [suspending] : [],
             WarnsOfReturn = HasTarget(network) && !AllowsReturn,
-            KicksFromOpenNetwork = Network is not null && network.JoinRule == JoinRule.Open && Leaving != registry.Node,
+            RuleAfterKick = Network is not null && Leaving != registry.Node ? network.JoinRule : null,
             Events = events,
         });
         _previews.Add(preview);

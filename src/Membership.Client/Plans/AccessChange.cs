@@ -18,8 +18,8 @@ internal sealed record AccessChange(string Name, NetworkInfo? Network)
 
     public IReadOnlyList<NodeInfo> Joining { get; init; } = [];
 
-    /// <summary>True when the leaving members are forced out, stay registered, and the network is open afterwards.</summary>
-    public bool KicksFromOpenNetwork { get; init; }
+    /// <summary>The join rule that the leaving members face afterwards; null unless they are forced out and stay registered.</summary>
+    public JoinRule? RuleAfterKick { get; init; }
 
     public HashSet<NodeId> Leaving { get; init; } = [];
 

@@ -52,8 +52,9 @@ internal sealed class AccessPreview
         if (change.Rules is { IsDefault: false } rules && rules.Connects([], []))
             preview._warnings.Add(new(null, "the peer rule *:* connects all members, so the other rules have no effect"));
         await preview.WarnOfSuccessorAsync().ConfigureAwait(false);
-        if (change is { KicksFromOpenNetwork: true, Leaving.Count: > 0 }) preview.WarnOfOpenNetwork();
+        if (change is { RuleAfterKick: JoinRule.Open, Leaving.Count: > 0 }) preview.WarnOfOpenNetwork();
         if (change.Network is { } network) await preview.ReadSecretsAsync(network).ConfigureAwait(false);
+        if (change is { RuleAfterKick: JoinRule.Token, Leaving.Count: > 0 } && preview._secrets is { KeepsJoinToken: true }) preview.WarnOfJoinToken();
         return preview;
     }
 
@@ -132,6 +133,11 @@ internal sealed class AccessPreview
         null,
         $"the join rule is open, so {AccessWarning.ListOf(_change.Leaving)} can rejoin at any time",
         $"change it with 'membership network join-rule {Id} RULE'"));
+
+    private void WarnOfJoinToken() => _warnings.Add(new(
+        null,
+        $"{AccessWarning.ListOf(_change.Leaving)} can rejoin with the join token",
+        $"replace it with 'membership network join-rule {Id} token --join-token-file FILE'"));
 
     private async Task WarnOfExpiryAsync(MemberInfo member)
     {

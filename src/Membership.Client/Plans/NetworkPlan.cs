@@ -179,7 +179,7 @@ internal sealed partial class NetworkPlan
             FinalTags = _members.ToDictionary(member => member.Key, member => member.Value.Tags),
             Leaving = IsDeletion ? [] : [.. _held.Keys.Where(node => !_members.ContainsKey(node))],
             Joining = [.. _members.Keys.Where(node => !_held.ContainsKey(node)).Select(_basis.Joining.GetValueOrDefault).OfType<NodeInfo>()],
-            KicksFromOpenNetwork = (_wanted.JoinRule ?? _info?.JoinRule) == JoinRule.Open,
+            RuleAfterKick = _wanted.JoinRule ?? _info?.JoinRule,
             Suspending = suspending,
             Events = events,
         };

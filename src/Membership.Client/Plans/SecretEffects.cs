@@ -14,6 +14,9 @@ internal sealed class SecretEffects(OptionalReads reads, AccessChange change, Ne
     // False when a token may stop although no event has shown it.
     private bool _isComplete;
 
+    /// <summary>True when the network already admits by a join token, and the change is not known to revoke it.</summary>
+    public bool KeepsJoinToken => network.JoinRule == JoinRule.Token && !_revoked.JoinToken;
+
     private NetworkId Id => network.Network;
 
     private bool AffectsSetter => Affects(network.AdminTokenSetBy) || Affects(network.JoinTokenSetBy);

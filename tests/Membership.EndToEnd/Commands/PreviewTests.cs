@@ -121,6 +121,43 @@ public sealed class PreviewTests(RunningCluster cluster) : IClassFixture<Running
     }
 
     [Fact]
+    public async Task A_kick_warns_that_the_join_token_readmits_the_machine()
+    {
+        var (network, _) = await cluster.CreateAsync();
+        var node = await cluster.JoinAsync(network);
+        (await cluster.Client.SetJoinRuleAsync(network, JoinRule.Token, "a-shared-password")).Require();
+        var warning = $"node {node.Id} can rejoin with the join token";
+
+        Assert.Contains(warning, (await cluster.AnswerAsync(false, $"member kick {network} {node.Id}")).Error, StringComparison.Ordinal);
+        Assert.DoesNotContain(warning, (await cluster.AnswerAsync(false, $"node deregister {node.Id}")).Error, StringComparison.Ordinal);
+        Assert.DoesNotContain(warning, (await cluster.RunAsync(node, $"member leave {network} {node.Id} --dry-run")).Error, StringComparison.Ordinal);
+        var kick = await cluster.RunAsync($"member kick {network} {node.Id} --yes");
+        Assert.Equal(ExitCode.Ok, kick.ExitCode);
+        Assert.Contains(warning, kick.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_deletion_asks_with_the_name_and_the_member_count()
+    {
+        var (network, _) = await cluster.CreateAsync();
+        var name = (await cluster.Client.GetNetworkAsync(network)).Require().Name;
+        await cluster.JoinAsync(network);
+        List<string> questions = [];
+
+        (await cluster.AnswerAsync(Confirm, $"network delete {network}")).Succeeded();
+        (await cluster.AnswerAsync(Confirm, $"network delete {network}")).Failed(ExitCode.Refused, "network_not_found");
+
+        Assert.StartsWith($"network {network} ('{name}') will be deleted with its 2 members", questions[0], StringComparison.Ordinal);
+        Assert.StartsWith($"network {network} will be deleted with its members", questions[1], StringComparison.Ordinal);
+
+        bool Confirm(string question)
+        {
+            questions.Add(question);
+            return true;
+        }
+    }
+
+    [Fact]
     public async Task A_network_token_learns_the_admitting_key_from_the_removal_and_can_retry()
     {
         var (network, _) = await cluster.CreateAsync(JoinRule.Invite);

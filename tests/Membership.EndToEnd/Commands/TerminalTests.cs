@@ -11,7 +11,7 @@ public sealed class TerminalTests(RunningCluster cluster)
 
     [Trait("Category", "Slow")]
     [TheoryNeeding(Needs.Linux, "script")]
-    [InlineData("Continue?", "network delete 1 --token x")]
+    [InlineData("Continue?", "network delete 1 --token x --timeout 1s")]
     [InlineData("network:", "node list --token-file -")]
     public async Task Ctrl_C_ends_a_prompt(string question, string words)
     {
