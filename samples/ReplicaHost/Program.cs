@@ -32,8 +32,16 @@ app.MapGet("/networks/{name}", async Task<IResult> (string name, IMembership mem
 app.MapGet("/cluster-id", (MembershipReplica replica) => replica.Status.ClusterId).AllowAnonymous();
 app.MapMembershipEnrolment("/enrol", async machine => TypedResults.Ok((await machine.EnrolAsync()).Node)).AllowAnonymous();
 
-// Neither probe depends on the other replicas.
+// Both probes still pass when the cluster loses its majority.
 app.MapHealthChecks("/health/live", new() { Predicate = check => check.Name == "membership-live" });
-app.MapHealthChecks("/health/ready", new() { Predicate = check => !check.Name.StartsWith("membership-", StringComparison.Ordinal) });
+app.MapHealthChecks("/health/ready", new() { Predicate = check => !check.Name.StartsWith("membership-", StringComparison.Ordinal) })
+    .AddEndpointFilter(async (context, next) =>
+    {
+        var replica = app.Services.GetRequiredService<MembershipReplica>();
+        var status = replica.IsStarted ? replica.Status : null;
+        var hasJoined = status is { Role: ReplicaRole.Leader or ReplicaRole.Follower } or { Role: ReplicaRole.Reader, StateAge: not null };
+        var isWorking = status is { Divergence: null, DiskPause: null };
+        return hasJoined && isWorking ? await next(context) : TypedResults.StatusCode(StatusCodes.Status503ServiceUnavailable);
+    });
 
 return await app.RunReplicaAsync();
