@@ -122,6 +122,7 @@ public sealed class Plan
             events.AddRange(OptionalReads.EventsOf(run).Where(one => one is not (MemberTagsChanged or NetworkJoined or NetworkLeft)));
         }
 
+        _departures.EndValidation();
         var eventsOf = events.ToLookup(one => one.Subjects.Network);
         foreach (var some in _all.Chunk(HeldNetwork.ParallelReads))
             await Task.WhenAll(some.Select(network => network.PreviewAsync(new(_membership, cancel), [.. eventsOf[network.Id]]))).ConfigureAwait(false);

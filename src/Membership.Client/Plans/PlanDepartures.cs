@@ -8,6 +8,11 @@ internal sealed class PlanDepartures(IMembership membership, IEnumerable<Network
     // A single departure costs one query. Looking up all members of a transaction costs many, but saves a retry for each further departure.
     private const int RejectionsPerScan = 4;
 
+    // The skipped members that only a dry run has found to be gone.
+    private readonly List<PlanMember> _lapsing = [];
+
+    private bool _isValidating = true;
+
     public HashSet<PlanMember> Optional { get; } = [.. from network in networks from node in network.OptionalMembers select new PlanMember(network.Name, node)];
 
     public HashSet<PlanMember> Skipped { get; } = [];
@@ -20,10 +25,30 @@ internal sealed class PlanDepartures(IMembership membership, IEnumerable<Network
     /// <exception cref="MembershipRequestException">A query failed.</exception>
     public async Task<bool> TrySkipAsync(PlanMember member, PlanBatch batch, int attempt, CancellationToken cancel)
     {
+        if (!Optional.Contains(member)) return false;
         await SkipDepartedAsync([member], cancel).ConfigureAwait(false);
+        if (_isValidating && !Skipped.Contains(member)) await SkipIfLapsingAsync(member, cancel).ConfigureAwait(false);
         if (!Skipped.Contains(member)) return false;
-        if (attempt % RejectionsPerScan == 0) await SkipDepartedAsync(batch.Members.Except([member]), cancel).ConfigureAwait(false);
+        if (attempt % RejectionsPerScan == 0) await SkipDepartedAsync(batch.Members.Where(other => other != member), cancel).ConfigureAwait(false);
         return true;
+    }
+
+    /// <summary>Restores the steps of the members that only dry runs have missed, because such a machine may have renewed its lease in time.</summary>
+    public void EndValidation()
+    {
+        _isValidating = false;
+        Skipped.ExceptWith(_lapsing);
+    }
+
+    // A dry run uses the replica's clock, while a query sees a lease lapse only with the next log entry.
+    private async Task SkipIfLapsingAsync(PlanMember member, CancellationToken cancel)
+    {
+        // Only the condition matters, but a transaction needs a step.
+        var probe = new Transaction().Require(Condition.Exists(member.Node)).DeregisterNode(member.Node);
+        var outcome = await membership.DryRunAsync(probe, cancel).ConfigureAwait(false);
+        if (outcome.Code != Code.ConditionFailed) return;
+        Skipped.Add(member);
+        _lapsing.Add(member);
     }
 
     private async Task SkipDepartedAsync(IEnumerable<PlanMember> members, CancellationToken cancel)

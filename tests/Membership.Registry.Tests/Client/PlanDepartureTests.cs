@@ -25,10 +25,8 @@ public sealed class PlanDepartureTests : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        _cluster = await MembershipTestCluster.StartAsync(1);
+        _cluster = await StartAsync();
         _registry = new(Admin);
-        await _cluster.AddNodesAsync(Nodes.Length);
-        await (await Admin.PlanAsync([Network("old")])).ApplyAsync();
     }
 
     public async Task DisposeAsync() => await _cluster.DisposeAsync();
@@ -137,6 +135,30 @@ public sealed class PlanDepartureTests : IAsyncLifetime
         Assert.False((await Admin.GetMemberRoleAsync(Ops, Last)).IsDone);
     }
 
+    // A dry run uses the replica's clock, so it sees a lease lapse before the log does. The machine may still renew it in time.
+    [Theory]
+    [InlineData(20)]
+    [InlineData(OnePart)]
+    public async Task A_member_that_only_the_dry_runs_miss_is_still_changed(int stepsMax)
+    {
+        await using var ahead = await StartAsync();
+        (await ahead.Client.DeregisterNodeAsync(Last)).Require();
+        _registry = new(new DryRunsElsewhere(Admin, ahead.Client));
+
+        var plan = await ApplyAsync(Network("new"), stepsMax);
+
+        Assert.Equal(Nodes, await TaggedAsync("new"));
+        Assert.Empty(plan.Remarks);
+    }
+
+    private static async Task<MembershipTestCluster> StartAsync()
+    {
+        var cluster = await MembershipTestCluster.StartAsync(1);
+        await cluster.AddNodesAsync(Nodes.Length);
+        await (await cluster.Client.PlanAsync([Network("old")])).ApplyAsync();
+        return cluster;
+    }
+
     private static NetworkDescription Network(string tag) => new("ops")
     {
         JoinRule = JoinRule.Invite,
@@ -162,5 +184,13 @@ public sealed class PlanDepartureTests : IAsyncLifetime
         var error = await Assert.ThrowsAsync<MembershipRequestException>(() => ApplyAsync(wanted, stepsMax));
         Assert.Equal(Code.ConditionFailed, error.Code);
         Assert.Contains(subject, error.Detail, StringComparison.Ordinal);
+    }
+
+    private sealed class DryRunsElsewhere(IMembership admin, IMembership elsewhere) : ForwardingMembership(admin)
+    {
+        public override Task<ClientOutcome<DryRunResult>> DryRunAsync(Transaction transaction, CancellationToken cancel = default) =>
+            elsewhere.DryRunAsync(transaction, cancel);
+
+        protected override IMembership Wrap(IMembership other) => throw new NotSupportedException();
     }
 }
