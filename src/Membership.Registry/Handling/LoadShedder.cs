@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Threading.RateLimiting;
 using Membership.Registry.Throttling;
-using Membership.Replication.Telemetry;
 
 namespace Membership.Registry.Handling;
 
@@ -29,9 +28,6 @@ internal sealed class LoadShedder(int permits, TimeSpan retryMax, TimeProvider t
     // A short queue clears quickly after a cold start or a stall, although its pace so far is slow.
     private const int ShortQueuePerPermit = 4;
 
-    // A queue that yields keeps an eighth of its permits, because slow disks or links can keep the urgent requests slow for ever.
-    private const int YieldingDivisor = 8;
-
     private static readonly TimeSpan RetryMin = TimeSpan.FromSeconds(1);
 
     // A slower pace is due to an election or the JIT compiler, and does not last.
@@ -47,15 +43,6 @@ internal sealed class LoadShedder(int permits, TimeSpan retryMax, TimeProvider t
     private long _busySince = time.GetTimestamp();
     private long _started;
 
-    // When the latest permit was returned, and for how long it was held.
-    private (long At, TimeSpan Held) _latest;
-
-    /// <summary>A more urgent queue. While overload slows it down, this one admits only a few requests, because both need the same CPUs.</summary>
-    public LoadShedder? YieldsTo { get; init; }
-
-    /// <summary>The time in the queue, or with a permit, from which a request of <see cref="YieldsTo"/> counts as slow.</summary>
-    public TimeSpan YieldsAfter { get; init; } = TimeSpan.FromSeconds(2);
-
     /// <summary>Raised by each request that finds a long queue or is rejected.</summary>
     public OverloadSignal Overload { get; init; } = OverloadSignal.Shared;
 
@@ -69,43 +56,15 @@ internal sealed class LoadShedder(int permits, TimeSpan retryMax, TimeProvider t
     /// <param name="closed">The same, for the request's connection.</param>
     public ValueTask<Permit> EnterAsync(int freeConnections, CancellationToken cancel, CancellationToken closed = default)
     {
-        if (MustYield()) return new(Reject());
         var lease = _limiter.AttemptAcquire();
         if (lease.IsAcquired) return new(Hold(lease));
         return TryEnqueue(freeConnections) ? WaitAsync(cancel, closed) : new(Reject());
     }
 
-    /// <summary>Waits for a permit on a connection that may be evicted meanwhile. A command does not use this, because its outcome would be unknown.</summary>
-    public async ValueTask<Permit> EnterAsync(int freeConnections, SourceLease? connection, CancellationToken cancel)
+    private static Permit Hold(RateLimitLease lease)
     {
-        var acquiring = EnterAsync(freeConnections, cancel);
-        if (YieldsTo is null || connection is null) return await acquiring.ConfigureAwait(false);
-
-        // Any new connection may bring a renewal or a kick, so less urgent work makes room for them and starts behind them.
-        var isQueued = !acquiring.IsCompleted;
-        if (isQueued) connection.SetQueued(true);
-        var permit = await acquiring.ConfigureAwait(false);
-        if (isQueued) connection.SetQueued(false);
-        if (permit.Refusal is null && connection.Arrivals.HasBacklog) await connection.Arrivals;
-        return permit;
-    }
-
-    private bool MustYield() => Overload.IsRaised && YieldsTo?.IsSlowerThan(YieldsAfter) is true && Running * YieldingDivisor >= permits;
-
-    private bool IsSlowerThan(TimeSpan limit)
-    {
-        lock (_sync) return ExpectsWaitOver(limit) || (_latest.Held > limit && time.GetElapsedTime(_latest.At) < WaitMax);
-    }
-
-    private Permit Hold(RateLimitLease lease)
-    {
-        var began = time.GetTimestamp();
         var permit = new Permit();
-        permit.Ended += () =>
-        {
-            lock (_sync) _latest = (time.GetTimestamp(), time.GetElapsedTime(began));
-            lease.Dispose();
-        };
+        permit.Ended += lease.Dispose;
         return permit;
     }
 
@@ -116,7 +75,7 @@ internal sealed class LoadShedder(int permits, TimeSpan retryMax, TimeProvider t
             if (_queued == 0) (_busySince, _started) = (time.GetTimestamp(), 0);
             if (_queued / QueuedPerFreeConnection >= freeConnections) return false;
             var isLong = _queued >= ShortQueuePerPermit * permits;
-            if (isLong && ExpectsWaitOver(WaitMax)) return false;
+            if (isLong && ExpectsLongWait()) return false;
             if (isLong) Overload.Raise();
             _queued++;
             return true;
@@ -124,10 +83,7 @@ internal sealed class LoadShedder(int permits, TimeSpan retryMax, TimeProvider t
     }
 
     // The pace counts only after the queue has been busy for as long as the wait in question.
-    private bool ExpectsWaitOver(TimeSpan wait)
-    {
-        lock (_sync) return time.GetElapsedTime(_busySince) >= wait && _queued * MeasureInterval() > wait;
-    }
+    private bool ExpectsLongWait() => time.GetElapsedTime(_busySince) >= WaitMax && _queued * MeasureInterval() > WaitMax;
 
     private async ValueTask<Permit> WaitAsync(CancellationToken cancel, CancellationToken closed)
     {
@@ -188,15 +144,9 @@ internal sealed class LoadShedders
     {
         var time = TimeProvider.System;
         SignedWithoutBody = new(SignedPermits, WithinLease, time, () => report("signed requests without a body"));
-        SignedWithBody = new(SignedPermits, WithinLease, time, () => report("signed requests with a body")) { YieldsTo = SignedWithoutBody };
-        Streams = new(64 * Cpus, WithinLease, time, () => report("new peer streams")) { YieldsTo = SignedWithoutBody };
-
-        // Enrolments yield first, because each one leads to all the other requests.
-        Enrolments = new(32 * Cpus, RetrySchedule.EnrolmentDelayMax, time, () => report("enrolments"))
-        {
-            YieldsTo = SignedWithoutBody,
-            YieldsAfter = TimeSpan.FromSeconds(1),
-        };
+        SignedWithBody = new(SignedPermits, WithinLease, time, () => report("signed requests with a body"));
+        Streams = new(64 * Cpus, WithinLease, time, () => report("new peer streams"));
+        Enrolments = new(32 * Cpus, RetrySchedule.EnrolmentDelayMax, time, () => report("enrolments"));
     }
 
     public LoadShedder Enrolments { get; }

@@ -1,5 +1,3 @@
-using Membership.Replication.Telemetry;
-
 namespace Membership.Registry.Throttling;
 
 /// <summary>The share of one connection in the limits of its source. It must be disposed when the connection ends.</summary>
@@ -12,9 +10,6 @@ internal sealed class SourceLease(SourceLimits limits, SourceUse use, long opene
     /// <remarks>Open connections count only under overload or against a recently exceeded limit, so that a bounded pool can use all of them.</remarks>
     public int FreeConnections => limits.CountFree(use);
 
-    /// <inheritdoc cref="SourceLimits.Arrivals"/>
-    public Turnstile Arrivals => limits.Arrivals;
-
     public long OpenedAt => openedAt;
 
     /// <summary>Aborts the connection when it must make room.</summary>
@@ -26,7 +21,7 @@ internal sealed class SourceLease(SourceLimits limits, SourceUse use, long opene
     /// <summary>True when a connection in the reserve has sent another request than a health check. It then makes room at any time.</summary>
     public bool WasRefused { get; set; }
 
-    /// <summary>The places in the lists of spare connections, and then of queued ones. Only <see cref="SourceLimits"/> changes it, under its lock.</summary>
+    /// <summary>The places in the two lists of spare connections. Only <see cref="SourceLimits"/> changes it, under its lock.</summary>
     public LinkedListNode<SourceLease>[]? Places { get; set; }
 
     /// <summary>The caller in whose share the connection counts; null for none. Only <see cref="SourceLimits"/> uses it, under its lock.</summary>
@@ -40,9 +35,6 @@ internal sealed class SourceLease(SourceLimits limits, SourceUse use, long opene
     {
         if (Places is not null && caller is { } known) limits.Keep(this, known);
     }
-
-    /// <summary>Marks a spare connection whose request has not started and is not urgent. It then makes room for any new connection.</summary>
-    public void SetQueued(bool isQueued) => limits.SetQueued(this, isQueued);
 
     /// <summary>Counts a request. Returns false when the source has too many. After true, call <see cref="EndRequest"/> when the answer is sent.</summary>
     public bool TryBeginRequest()
@@ -83,9 +75,6 @@ internal sealed class SourceUse(Payer source)
 
     /// <summary>The connections that may have to make room, oldest first.</summary>
     public LinkedList<SourceLease> Spare { get; } = [];
-
-    /// <summary>The spare connections that are marked as queued, oldest first.</summary>
-    public LinkedList<SourceLease> Queued { get; } = [];
 
     /// <summary>Counts a request, unless there are already too many.</summary>
     public bool TryBeginRequest(long max)

@@ -1,6 +1,5 @@
 using System.Net;
 using Membership.Registry.Wire;
-using Membership.Replication.Telemetry;
 
 namespace Membership.Registry.Throttling;
 
@@ -20,9 +19,6 @@ internal sealed class SourceLimits(WireOptions options, TimeProvider? time = nul
 
     // The connections that may have to make room, oldest first.
     private readonly LinkedList<SourceLease> _spare = [];
-
-    // The spare connections whose request waits in a queue that yields to renewals, oldest first.
-    private readonly LinkedList<SourceLease> _queued = [];
 
     // The other connections, except those of admins. They leave an eighth of the places, so that an admin always finds a free or a spare one.
     private readonly Shares<Payer> _kept = new(KeptMax(options));
@@ -44,7 +40,7 @@ internal sealed class SourceLimits(WireOptions options, TimeProvider? time = nul
 
     /// <summary>
     /// Counts a connection. When there are too many, the oldest spare one makes room, if it is older than the stall timeout or comes from a busier source.
-    /// Otherwise the newest one that is marked as queued does. Returns false when there is no room.
+    /// Returns false when there is no room.
     /// </summary>
     /// <param name="address">The client's address.</param>
     /// <param name="lease">Must be disposed when the connection ends. Null without an address.</param>
@@ -63,7 +59,7 @@ internal sealed class SourceLimits(WireOptions options, TimeProvider? time = nul
             limit = FindReachedLimit(use);
             if (limit is nameof(options.ConnectionsMax)) _exceeded.Raise();
             if (limit is nameof(options.ConnectionsPerSourceMax)) (use.Exceeded ??= new(_time)).Raise();
-            if (limit is not null) victim = FindSpare(use) ?? FindQueued(use);
+            if (limit is not null) victim = FindSpare(use);
             if (limit is null || victim is not null) lease = Connect(use, evict);
             else if (mayUseReserve && _reserve.HasRoom(use, out victim)) lease = ConnectInReserve(use, evict);
             if (victim is not null) Disconnect(victim);
@@ -99,17 +95,6 @@ internal sealed class SourceLimits(WireOptions options, TimeProvider? time = nul
             }
 
             Unlist(lease);
-        }
-    }
-
-    /// <inheritdoc cref="SourceLease.SetQueued"/>
-    internal void SetQueued(SourceLease lease, bool isQueued)
-    {
-        lock (_sync)
-        {
-            if (lease.Places is not [var ofAll, var ofSource, .. var queued]) return;
-            foreach (var place in queued) place.List!.Remove(place);
-            lease.Places = isQueued ? [ofAll, ofSource, _queued.AddLast(lease), lease.Use.Queued.AddLast(lease)] : [ofAll, ofSource];
         }
     }
 
@@ -150,8 +135,6 @@ internal sealed class SourceLimits(WireOptions options, TimeProvider? time = nul
         if (_time.GetElapsedTime(oldest.OpenedAt) >= options.StallTimeout) return oldest;
         return oldest.Use.Connections > use.Connections + 1 ? oldest : null;
     }
-
-    private SourceLease? FindQueued(SourceUse use) => (use.Connections >= options.ConnectionsPerSourceMax ? use.Queued : _queued).Last?.Value;
 
     private SourceLease Connect(SourceUse use, Action? evict)
     {

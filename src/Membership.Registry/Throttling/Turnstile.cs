@@ -15,14 +15,6 @@ internal sealed class Turnstile : INotifyCompletion, IThreadPoolWorkItem
     /// <summary>Puts a turn at the end of the pool's queue. Tests replace it.</summary>
     public Action<IThreadPoolWorkItem> Schedule { get; set; } = static turn => ThreadPool.UnsafeQueueUserWorkItem(turn, preferLocal: false);
 
-    public bool HasBacklog
-    {
-        get
-        {
-            lock (_sync) return _waiting.Count > 0;
-        }
-    }
-
     public bool IsCompleted => false;
 
     public Turnstile GetAwaiter() => this;

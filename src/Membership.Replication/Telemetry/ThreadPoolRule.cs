@@ -7,8 +7,7 @@ namespace Membership.Replication.Telemetry;
 /// <param name="Busy">The threads that run work.</param>
 /// <param name="Pending">The work items that wait.</param>
 /// <param name="Completed">The work items that have ended since the previous observation.</param>
-/// <param name="IsOverloaded">See <see cref="OverloadSignal"/>.</param>
-internal readonly record struct PoolLook(TimeSpan Passed, TimeSpan Delay, int Minimum, int Busy, long Pending, long Completed, bool IsOverloaded = false);
+internal readonly record struct PoolLook(TimeSpan Passed, TimeSpan Delay, int Minimum, int Busy, long Pending, long Completed);
 
 /// <summary>Chooses the minimum of the thread pool, so that blocked threads of the host do not delay heartbeats and votes. Not thread-safe.</summary>
 internal sealed class ThreadPoolRule
@@ -47,9 +46,7 @@ internal sealed class ThreadPoolRule
         // A minimum that the host has set meanwhile is its new own one.
         if (look.Minimum != _chosen) _own = _chosen = look.Minimum;
 
-        // Under overload, short delays are normal and the timeouts are longer. More threads would take CPU time from Raft, the GC and the JIT compiler.
-        var delayMax = look.IsOverloaded ? HarmfulDelay : DelayMax;
-        var lacksThreads = look.Delay >= delayMax && look.Busy >= look.Minimum && look.Completed * BlockingItemMin < look.Busy * look.Passed;
+        var lacksThreads = look.Delay >= DelayMax && look.Busy >= look.Minimum && look.Completed * BlockingItemMin < look.Busy * look.Passed;
         _calm = lacksThreads ? TimeSpan.Zero : _calm + look.Passed;
         if (_calm >= HarmfulDelay) _step = StepMin;
         if (lacksThreads) _chosen = look.Busy + TakeStep(look);

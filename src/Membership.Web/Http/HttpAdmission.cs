@@ -86,11 +86,10 @@ internal sealed class HttpAdmission
 
         // The queue also limits the memory of requests that do not count as connections.
         var free = lease?.FreeConnections ?? Limits.Options.ConnectionsMax - queue.Queued;
-        var isExclusive = HasOwnConnection(context);
-        var permit = await queue.EnterAsync(free, isExclusive ? connection?.Current : null, context.RequestAborted);
+        var permit = await queue.EnterAsync(free, context.RequestAborted);
 
         // The idle connections of a waiting fleet would keep other clients out.
-        if (permit.Refusal is not null && isExclusive) context.Response.Headers.Connection = "close";
+        if (permit.Refusal is not null && HasOwnConnection(context)) context.Response.Headers.Connection = "close";
         return permit;
     }
 

@@ -1,7 +1,6 @@
 using System.Net;
 using Membership.Registry.Handling;
 using Membership.Registry.Throttling;
-using Membership.Replication.Telemetry;
 
 namespace Membership.Registry.Tests.Limiting;
 
@@ -63,78 +62,6 @@ public sealed class LoadShedderTests
         running.Dispose();
 
         Assert.Null((await waiting).Refusal);
-    }
-
-    [Fact]
-    public async Task A_queue_admits_few_requests_while_a_more_urgent_one_falls_behind()
-    {
-        var yielding = NewYieldingQueue();
-        var urgent = Enter(100);
-
-        _time.Advance(yielding.YieldsAfter);
-        Assert.Null((await yielding.EnterAsync(100, default)).Refusal);
-        Assert.Equal(Code.Overloaded, (await yielding.EnterAsync(100, default)).Refusal?.Code);
-
-        foreach (var request in urgent[..90]) await ServeAsync(request, TimeSpan.Zero);
-        Assert.Null((await yielding.EnterAsync(100, default)).Refusal);
-    }
-
-    [Fact]
-    public async Task A_slow_urgent_request_counts_only_briefly_and_under_overload()
-    {
-        var yielding = NewYieldingQueue();
-        using var running = await yielding.EnterAsync(100, default);
-        await ServeAsync(Enter(1)[0], 2 * yielding.YieldsAfter);
-        Assert.Null((await yielding.EnterAsync(100, default)).Refusal);
-
-        _queue.Overload.Raise();
-        Assert.Equal(Code.Overloaded, (await yielding.EnterAsync(100, default)).Refusal?.Code);
-
-        _time.Advance(LoadShedder.WaitMax);
-        Assert.Null((await yielding.EnterAsync(100, default)).Refusal);
-    }
-
-    [Fact]
-    public async Task Only_a_less_urgent_request_starts_behind_waiting_connections()
-    {
-        var pool = new Queue<IThreadPoolWorkItem>();
-        var limits = new SourceLimits(new() { EndPoint = new(IPAddress.Loopback, 0) }, _time);
-        limits.Arrivals.Schedule = pool.Enqueue;
-        Assert.True(limits.TryConnect(IPAddress.Loopback, out var connection));
-        var yielding = NewYieldingQueue();
-        Assert.True(yielding.EnterAsync(100, connection, default).AsTask().IsCompleted);
-        limits.Arrivals.OnCompleted(() => { });
-
-        var enrolment = yielding.EnterAsync(100, connection, default).AsTask();
-        Assert.True(_queue.EnterAsync(100, connection, default).AsTask().IsCompleted);
-        pool.Dequeue().Execute();
-        Assert.False(enrolment.IsCompleted);
-        pool.Dequeue().Execute();
-
-        Assert.Null((await enrolment).Refusal);
-    }
-
-    [Theory]
-    [InlineData(12, 100)]
-    [InlineData(100, 12)]
-    public async Task Only_queued_requests_that_yield_make_room_for_new_connections(int inTotal, int perSource)
-    {
-        var limits = NewLimits(inTotal, perSource);
-        var yielding = NewYieldingQueue();
-        var evicted = new List<int>();
-        using var running = await Enter(1)[0];
-        var requests = Enumerable.Range(0, 12).Select(number =>
-        {
-            Assert.True(limits.TryConnect(IPAddress.Loopback, out var connection, () => evicted.Add(number)));
-            return (number < 11 ? yielding : _queue).EnterAsync(100, connection, default).AsTask();
-        }).ToArray();
-        await ServeAsync(requests[0], TimeSpan.Zero);
-        await requests[8];
-
-        var admitted = Enumerable.Range(0, 3).Count(attempt => limits.TryConnect(IPAddress.Loopback, out _));
-
-        Assert.Equal(2, admitted);
-        Assert.Equal([10, 9], evicted);
     }
 
     [Fact]
@@ -226,8 +153,6 @@ public sealed class LoadShedderTests
 
     private SourceLimits NewLimits(int total, int perSource) =>
         new(new() { EndPoint = new(IPAddress.Loopback, 0), ConnectionsMax = total, ConnectionsPerSourceMax = perSource }, _time) { Overload = _queue.Overload };
-
-    private LoadShedder NewYieldingQueue() => new(permits: 8, RetryMax, _time, () => { }) { YieldsTo = _queue, Overload = _queue.Overload };
 
     private Task<Permit>[] Enter(int count, int freeConnections = int.MaxValue) =>
         [.. Enumerable.Range(0, count).Select(_ => _queue.EnterAsync(freeConnections, default).AsTask())];

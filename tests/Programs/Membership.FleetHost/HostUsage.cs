@@ -14,6 +14,9 @@ internal sealed record HostUsage(long Resident, long Allocated, long StatePercen
 
     public string? Leader { get; init; }
 
+    /// <summary>The factor by which the replica has extended its timeouts.</summary>
+    public int Stretch { get; init; }
+
     public long CpuMs { get; init; }
 
     public long GcPauseMs { get; init; }
@@ -27,6 +30,7 @@ internal sealed record HostUsage(long Resident, long Allocated, long StatePercen
         {
             Term = status.Term,
             Leader = status.Leader,
+            Stretch = replica.Engine.Cluster.Stretch,
             CpuMs = (long)Environment.CpuUsage.TotalTime.TotalMilliseconds,
             GcPauseMs = (long)GC.GetTotalPauseDuration().TotalMilliseconds,
         };

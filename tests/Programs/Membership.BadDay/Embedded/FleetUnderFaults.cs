@@ -23,6 +23,7 @@ internal enum Fault
 internal sealed class FleetUnderFaults(SoakSettings settings, Hosts hosts, LoadBalancer balancer, SoakReport report)
 {
     private const int ConcurrentJoins = 100;
+    private const int StretchForPausesMax = 4;
     private const int StormMachines = 3_000;
     private const int StormPerSecond = 1_000;
 
@@ -34,14 +35,14 @@ internal sealed class FleetUnderFaults(SoakSettings settings, Hosts hosts, LoadB
     // Below the machines' request timeout, because a proxy keeps sending requests to a paused host.
     private static readonly TimeSpan Downtime = TimeSpan.FromSeconds(15);
 
-    // The manual's times leave out the pauses of a busy machine, and the longer timeouts that follow them.
+    // The manual's times leave out the pauses of a busy machine.
     private static readonly TimeSpan Tolerance = TimeSpan.FromSeconds(5);
 
     private readonly Fleets _fleets = new(settings, hosts, balancer, report);
     private readonly ConcurrentQueue<long> _adminWrites = [];
     private StormMachine[] _machines = [];
 
-    private TimeSpan ElectionTimeout => TimeSpan.FromMilliseconds(2 * settings.ElectionMs);
+    private TimeSpan ElectionTimeout => TimeSpan.FromMilliseconds(2 * settings.ElectionMs * Math.Min(report.PeakStretch, StretchForPausesMax));
 
     public async Task PlayAsync()
     {

@@ -18,6 +18,9 @@ internal sealed class SoakReport(SoakSettings settings, Hosts hosts) : IDisposab
 
     public bool HasFailed { get; private set; }
 
+    /// <summary>The largest factor by which a host has extended its timeouts in the current phase.</summary>
+    public long PeakStretch => Math.Max(1, Peak(sample => sample.Stretch));
+
     public void Fail(string failure)
     {
         HasFailed = true;

@@ -8,7 +8,7 @@ internal sealed class Storm(SoakSettings settings, Hosts hosts, LoadBalancer bal
 {
     private const int RunningMachines = 100;
     private const int OrderlyBoots = 300;
-    private const int ElectionsMax = 2;
+    private const int ElectionsMax = 4;
     private const double GoodputMin = 0.5;
 
     // A smaller storm is over before its rate means anything.

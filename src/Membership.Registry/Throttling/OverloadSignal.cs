@@ -1,4 +1,4 @@
-namespace Membership.Replication.Telemetry;
+namespace Membership.Registry.Throttling;
 
 /// <summary>Remembers that requests have recently arrived faster than they could be served. Thread-safe.</summary>
 internal sealed class OverloadSignal(TimeProvider time)
