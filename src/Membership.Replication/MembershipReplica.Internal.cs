@@ -55,7 +55,7 @@ public sealed partial class MembershipReplica
     internal bool HasLeader => Engine.HasLeader;
 
     /// <summary>True when this replica has been unable to serve for longer than a failover usually takes, so that a request would probably time out.</summary>
-    internal bool IsCutOff => Engine.Progress.CutOffFor > _options.RequestLimit / 2;
+    internal bool IsCutOff => Engine.Progress.IsCutOffFor(_options.RequestLimit / 2);
 
     /// <summary>The number of times that the whole <see cref="State"/> was replaced, for example by a snapshot. Applied entries are not counted.</summary>
     internal int StateReplacements => Serving.StateReplacements;

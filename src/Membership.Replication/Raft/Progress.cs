@@ -20,7 +20,7 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
     private volatile int _ticksWithoutAnswer;
     private volatile int _ticksWithoutApplying;
     private volatile int _ticksWithoutProgress;
-    private volatile int _ticksCutOff;
+    private volatile int _ticksWithoutLeader;
     private volatile bool _hasMoved;
     private volatile PeerClient? _leader;
     private long _received;
@@ -30,14 +30,10 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
     public TimeSpan Patience => TimeoutsMax * cluster.LongestTimeout is var time && time > PatienceMin ? time : PatienceMin;
 
     /// <summary>False when the last known leader sends no answers, or when a large change has got lost on its way there.</summary>
-    public bool CallsLeader =>
-        _leader is not { } leader || (_ticksWithoutAnswer * Period <= Patience + TransferTime.Of(leader.BatchBytes) && !leader.LostBatch.Counts);
+    public bool CallsLeader => !IsUnansweredFor(Patience) && _leader is not { LostBatch.Counts: true };
 
     /// <summary>True when entries wait, and this replica has applied none of them for too long.</summary>
     public bool StandsStill => _ticksWithoutApplying * Period > Patience || IsStuck;
-
-    /// <summary>The time for which this replica has known no leader, could not call it, or has stood still.</summary>
-    public TimeSpan CutOffFor => _ticksCutOff * Period;
 
     /// <summary>The term of this replica if its changes make no progress through the leader; otherwise 0.</summary>
     public long StalledInTerm => IsStuck || _leader is { LostBatch.Counts: true } ? cluster.AuditTrail.Term : 0;
@@ -52,6 +48,13 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
         (long)log.Flushes.Idle.TotalMilliseconds, cluster.AuditTrail.Term, log.LastEntryIndex);
 
     private bool IsStuck => _ticksWithoutProgress * Period > Patience;
+
+    /// <summary>Returns true when this replica has had no leader, no response from it, or no progress for longer than this time.</summary>
+    public bool IsCutOffFor(TimeSpan time)
+    {
+        if (time < PatienceMin) time = PatienceMin;
+        return int.Max(_ticksWithoutLeader, _ticksWithoutProgress) * Period > time || IsUnansweredFor(time);
+    }
 
     /// <summary>Records that a part of the waiting entries has arrived here, or at a follower of this replica.</summary>
     public void OnMoved() => _hasMoved = true;
@@ -95,8 +98,7 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
         _received = received;
         leader?.LostBatch.ForgetUnless(cluster.AuditTrail.Term);
         MeasureEntries(leaderId, answers);
-        var isCutOff = leaderId is null || !CallsLeader || StandsStill;
-        _ticksCutOff = isCutOff ? _ticksCutOff + 1 : 0;
+        _ticksWithoutLeader = leaderId is null ? _ticksWithoutLeader + 1 : 0;
     }
 
     /// <summary>On the leader, returns the reason why it must give way; null while a majority gets changes committed through it.</summary>
@@ -112,6 +114,8 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
             ? $"it has stopped applying entries at index {applied}"
             : $"its links to the other voters do not deliver entry {applied + 1} to a majority";
     }
+
+    private bool IsUnansweredFor(TimeSpan time) => _leader is { } leader && _ticksWithoutAnswer * Period > time + TransferTime.Of(leader.BatchBytes);
 
     private void MeasureEntries(string? leaderId, List<PeerAnswer> answers)
     {

@@ -27,7 +27,10 @@ internal sealed class FleetUnderFaults(SoakSettings settings, Hosts hosts, LoadB
     private const int StormMachines = 3_000;
     private const int StormPerSecond = 1_000;
 
-    private static readonly TimeSpan Lease = TimeSpan.FromSeconds(30);
+    // The manual requires more than one renewal interval plus the machines' request timeout.
+    private static readonly TimeSpan Lease = TimeSpan.FromSeconds(32);
+    private static readonly TimeSpan RenewalInterval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan FaultTime = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan HealthCheckDelay = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan RecoveryMax = TimeSpan.FromMinutes(2);
@@ -66,11 +69,12 @@ internal sealed class FleetUnderFaults(SoakSettings settings, Hosts hosts, LoadB
         await hosts.WaitForEqualStatesAsync();
     }
 
-    // The times are those under "When a leader steps down" in the manual.
+    // The times are those under "When a leader steps down" in the manual. Slow disks on all hosts can cost several elections.
     private TimeSpan FailoverMax(Fault fault) => Tolerance + fault switch
     {
         Fault.Inbound or Fault.StormAndInbound => 7 * ElectionTimeout,
         Fault.SlowLeader => (10 * HostFaults.SlowFlush) + (4 * ElectionTimeout),
+        Fault.SlowDisks => 4 * ElectionTimeout,
         _ => 2 * ElectionTimeout,
     };
 
@@ -80,7 +84,7 @@ internal sealed class FleetUnderFaults(SoakSettings settings, Hosts hosts, LoadB
         await Parallel.ForEachAsync(_machines, new ParallelOptions { MaxDegreeOfParallelism = ConcurrentJoins }, async (machine, _) =>
         {
             await machine.JoinAsync(joining.Token);
-            running.Enqueue(machine.RunAsync(Lease / 3, stop));
+            running.Enqueue(machine.RunAsync(RenewalInterval, stop));
         });
         await WaitForFleetAsync();
     }
@@ -108,16 +112,16 @@ internal sealed class FleetUnderFaults(SoakSettings settings, Hosts hosts, LoadB
         {
             case Fault.SlowFollower:
                 injector.SlowDisk(await hosts.FindFollowerAsync());
-                await Task.Delay(Lease);
+                await Task.Delay(FaultTime);
                 break;
             case Fault.SlowDisks:
                 Array.ForEach(hosts.All, injector.SlowDisk);
-                await Task.Delay(Lease);
+                await Task.Delay(FaultTime);
                 break;
             case Fault.Latency:
                 // The longest round trip that the manual allows for these timeouts.
                 injector.Delay(TimeSpan.FromMilliseconds(settings.ElectionMs / 10.0));
-                await Task.Delay(Lease);
+                await Task.Delay(FaultTime);
                 break;
             case Fault.Restart:
                 await hosts.RestartOneByOneAsync();
@@ -180,7 +184,7 @@ internal sealed class FleetUnderFaults(SoakSettings settings, Hosts hosts, LoadB
     {
         TimeSpan? replacedAfter = null;
         HashSet<long> returns = [];
-        var duration = fault is Fault.Killed or Fault.Paused ? Downtime : Lease;
+        var duration = fault is Fault.Killed or Fault.Paused ? Downtime : FaultTime;
         for (var clock = Stopwatch.StartNew(); clock.Elapsed < duration; await Task.Delay(Poll))
         {
             foreach (var usage in await Task.WhenAll(hosts.All.Except([bad]).Select(report.SampleAsync)))
