@@ -54,7 +54,7 @@ public sealed partial class MembershipReplica
     /// <summary>True while this replica knows a leader.</summary>
     internal bool HasLeader => Engine.HasLeader;
 
-    /// <summary>True when this replica has been unable to serve for longer than a failover usually takes, so that a request would probably time out.</summary>
+    /// <summary>True when this replica has been cut off from the others for so long that a request would probably time out.</summary>
     internal bool IsCutOff => Engine.Progress.IsCutOffFor(_options.RequestLimit / 2);
 
     /// <summary>The number of times that the whole <see cref="State"/> was replaced, for example by a snapshot. Applied entries are not counted.</summary>

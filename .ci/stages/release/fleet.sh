@@ -6,13 +6,13 @@ require_caddy
 compile build tests/Programs/Membership.BadDay -c Release
 
 fleet() { check "fleet $*" timeout 900 tests/Scripts/fleet-faults.sh tests/Programs/Membership.BadDay/bin/Release/net10.0/Membership.BadDay "$@"; }
-first=Inbound,Killed,SlowLeader,SlowDisks,Storm
-second=Restart,Paused,Outbound,SlowFollower,StormAndInbound
+first=Inbound,Outbound,Killed,SlowLeader,SlowDisks
+second=Restart,Paused,SlowFollower,Storm,StormAndInbound
 
 fleet --Faults=$first --ElectionMs=300
 fleet --Faults=Latency,$second --ServerGc=true
-fleet --Faults=Latency,$first --Proxy=nginx --ServerGc=true
-fleet --Faults=$second --Proxy=nginx --ElectionMs=300
-fleet --Faults=$first --Proxy=caddy --ElectionMs=300 --ServerGc=true
-fleet --Faults=Latency,$second --Proxy=caddy
+fleet --Faults=Latency,$first --Proxy=nginx --FaultNodes=3000 --ServerGc=true
+fleet --Faults=$second --Proxy=nginx --FaultNodes=3000 --ElectionMs=300
+fleet --Faults=$first --Proxy=caddy --FaultNodes=2000 --ElectionMs=300 --ServerGc=true
+fleet --Faults=Latency,$second --Proxy=caddy --FaultNodes=2000
 fleet --Faults=Latency --ElectionMs=2000

@@ -20,7 +20,7 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
     private volatile int _ticksWithoutAnswer;
     private volatile int _ticksWithoutApplying;
     private volatile int _ticksWithoutProgress;
-    private volatile int _ticksWithoutLeader;
+    private volatile int _ticksAlone;
     private volatile bool _hasMoved;
     private volatile PeerClient? _leader;
     private long _received;
@@ -30,7 +30,8 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
     public TimeSpan Patience => TimeoutsMax * cluster.LongestTimeout is var time && time > PatienceMin ? time : PatienceMin;
 
     /// <summary>False when the last known leader sends no answers, or when a large change has got lost on its way there.</summary>
-    public bool CallsLeader => !IsUnansweredFor(Patience) && _leader is not { LostBatch.Counts: true };
+    public bool CallsLeader =>
+        _leader is not { } leader || (_ticksWithoutAnswer * Period <= Patience + TransferTime.Of(leader.BatchBytes) && !leader.LostBatch.Counts);
 
     /// <summary>True when entries wait, and this replica has applied none of them for too long.</summary>
     public bool StandsStill => _ticksWithoutApplying * Period > Patience || IsStuck;
@@ -49,12 +50,8 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
 
     private bool IsStuck => _ticksWithoutProgress * Period > Patience;
 
-    /// <summary>Returns true when this replica has had no leader, no response from it, or no progress for longer than this time.</summary>
-    public bool IsCutOffFor(TimeSpan time)
-    {
-        if (time < PatienceMin) time = PatienceMin;
-        return int.Max(_ticksWithoutLeader, _ticksWithoutProgress) * Period > time || IsUnansweredFor(time);
-    }
+    /// <summary>Returns true when no other voter has responded, or waiting entries have not moved, for this long. A failover alone causes neither.</summary>
+    public bool IsCutOffFor(TimeSpan time) => int.Max(_ticksAlone, _ticksWithoutProgress) * Period > time;
 
     /// <summary>Records that a part of the waiting entries has arrived here, or at a follower of this replica.</summary>
     public void OnMoved() => _hasMoved = true;
@@ -98,7 +95,8 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
         _received = received;
         leader?.LostBatch.ForgetUnless(cluster.AuditTrail.Term);
         MeasureEntries(leaderId, answers);
-        _ticksWithoutLeader = leaderId is null ? _ticksWithoutLeader + 1 : 0;
+        var hasContact = voters.Count == 0 || answers.Exists(answer => cluster.Clock.GetElapsedTime(answer.ArrivedAt) <= PatienceMin);
+        _ticksAlone = hasContact ? 0 : _ticksAlone + 1;
     }
 
     /// <summary>On the leader, returns the reason why it must give way; null while a majority gets changes committed through it.</summary>
@@ -114,8 +112,6 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
             ? $"it has stopped applying entries at index {applied}"
             : $"its links to the other voters do not deliver entry {applied + 1} to a majority";
     }
-
-    private bool IsUnansweredFor(TimeSpan time) => _leader is { } leader && _ticksWithoutAnswer * Period > time + TransferTime.Of(leader.BatchBytes);
 
     private void MeasureEntries(string? leaderId, List<PeerAnswer> answers)
     {

@@ -24,8 +24,7 @@ internal sealed class NodeSignatureHandler(
     // The state machine knows a signature by this client, to which its second is added.
     private const ulong FirstSession = 0x9421UL << 48;
 
-    // A proxy keeps choosing a host that is cut off. Its machines need the rest of their lease to reach another one.
-    private static readonly TimeSpan CutOffWait = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan CutOffCheckInterval = TimeSpan.FromMilliseconds(500);
 
     private static readonly Refusal Replay = Refusal.Replay with
     {
@@ -58,7 +57,7 @@ internal sealed class NodeSignatureHandler(
         if (!replica.IsStarted) return Unavailable;
         var reading = replica.TryReadAsync((key, Now: TimeProvider.GetUtcNow().ToUnixTimeMilliseconds()), static (state, of) =>
             new Viewer(state, Actor.Admin()).At(of.Now).GetNode(new CredentialRecords(state).FindNode(of.key) ?? NodeId.Nobody), Context.RequestAborted);
-        if (replica.IsCutOff && await Task.WhenAny(reading, Task.Delay(CutOffWait, TimeProvider.System)) != reading) return Unavailable;
+        if (!await WaitUnlessCutOffAsync(reading)) return Unavailable;
         var read = await reading;
         if (read.Code == Code.Unavailable) return Unavailable;
         if (PeerRequests.IsForOtherRegistry(Context, replica, isSignerKnown: read.Answer is not null)) return OtherRegistry;
@@ -91,5 +90,16 @@ internal sealed class NodeSignatureHandler(
             var code when code.Row().Kind == CodeKind.Untimely => new(code, code.ToText()),
             _ => Unavailable,
         };
+    }
+
+    // A proxy keeps choosing a host that is cut off, and its machines need the rest of their lease to reach another one. During a failover, waiting is better.
+    private async ValueTask<bool> WaitUnlessCutOffAsync(Task reading)
+    {
+        while (true)
+        {
+            await reading.WaitAsync(CutOffCheckInterval, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (reading.IsCompleted) return true;
+            if (!replica.IsStarted || replica.IsCutOff) return false;
+        }
     }
 }

@@ -212,9 +212,6 @@ public sealed class NodeSignatureTests
         await using var service = await StartAsync(follower);
         var key = (await cluster.AddNodeAsync()).Key;
         await follower.CutOffAsync();
-
-        // The test cluster's election timeouts never expire.
-        follower.Replica.Engine.Cluster.Contact.Lose();
         await Wait.UntilAsync(() => follower.Replica.IsCutOff, "the replica to notice");
 
         var earlier = follower.Replica.TryReadAsync();

@@ -27,8 +27,9 @@ internal sealed class FleetUnderFaults(SoakSettings settings, Hosts hosts, LoadB
     private const int StormMachines = 3_000;
     private const int StormPerSecond = 1_000;
 
-    // The manual requires more than one renewal interval plus the machines' request timeout.
+    // The manual requires more than one renewal interval plus the machines' request timeout. A storm can delay a renewal that long on top of a failover.
     private static readonly TimeSpan Lease = TimeSpan.FromSeconds(32);
+    private static readonly TimeSpan LeaseForStormAndFailover = TimeSpan.FromSeconds(50);
     private static readonly TimeSpan RenewalInterval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan FaultTime = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(250);
@@ -53,7 +54,7 @@ internal sealed class FleetUnderFaults(SoakSettings settings, Hosts hosts, LoadB
         using var injector = new HostFaults(hosts);
         using var stop = new CancellationTokenSource();
         await _fleets.StartClusterAsync();
-        _machines = await _fleets.CreateAsync(settings.FaultNodes, Lease);
+        _machines = await _fleets.CreateAsync(settings.FaultNodes, faults.Contains(Fault.StormAndInbound) ? LeaseForStormAndFailover : Lease);
         ConcurrentQueue<Task> running = new([WriteAsAdminAsync(stop.Token)]);
         try
         {
