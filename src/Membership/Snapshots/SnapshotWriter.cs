@@ -16,12 +16,15 @@ public static class SnapshotWriter
 {
     /// <summary>Writes a complete state. Does not flush or close the stream.</summary>
     /// <returns>The header of the snapshot.</returns>
-    public static SnapshotHeader Write(MembershipState state, Stream output)
+    public static SnapshotHeader Write(MembershipState state, Stream output) => Write(state, output, SnapshotLayout.BlockRawTarget);
+
+    /// <summary>Writes a complete state with another block size, so that tests get many blocks from a small state.</summary>
+    internal static SnapshotHeader Write(MembershipState state, Stream output, int blockBytes)
     {
         ArgumentNullException.ThrowIfNull(state);
         ArgumentNullException.ThrowIfNull(output);
         var header = HeaderOf(state);
-        using var blocks = new BlockWriter(output);
+        using var blocks = new BlockWriter(output, blockBytes);
         blocks.WriteHeader(header);
         new RecordStream(blocks).AddAll(state);
         blocks.WriteFooter();
@@ -147,11 +150,11 @@ public static class SnapshotWriter
     }
 
     /// <summary>Collects records in blocks, compresses the blocks and computes their checksums.</summary>
-    private sealed class BlockWriter(Stream output) : IDisposable
+    private sealed class BlockWriter(Stream output, int blockBytes) : IDisposable
     {
         private readonly IncrementalHash _whole = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        private readonly ArrayBufferWriter<byte> _raw = new(SnapshotLayout.BlockRawTarget * 2);
-        private byte[] _stored = new byte[BrotliEncoder.GetMaxCompressedLength(SnapshotLayout.BlockRawTarget * 2)];
+        private readonly ArrayBufferWriter<byte> _raw = new(blockBytes * 2);
+        private byte[] _stored = new byte[BrotliEncoder.GetMaxCompressedLength(blockBytes * 2)];
 
         public void WriteHeader(SnapshotHeader header)
         {
@@ -175,7 +178,7 @@ public static class SnapshotWriter
         public void End(ref FieldWriter w)
         {
             w.Flush();
-            if (_raw.WrittenCount >= SnapshotLayout.BlockRawTarget) CloseBlock();
+            if (_raw.WrittenCount >= blockBytes) CloseBlock();
         }
 
         public void WriteFooter()

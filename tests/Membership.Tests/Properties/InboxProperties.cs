@@ -33,7 +33,7 @@ public sealed class InboxProperties(ITestOutputHelper output) : HistoryPropertie
         ("an invite is accepted 1 ms too late, before the sweep", step => step.Had<RespondInvite>(
             Code.InviteNotFound, response => AgeOf(step, response) == StateRules.InviteLifeMs + 1 && Find(step.After, response) is not null)));
 
-    [SeededProperty(300)]
+    [SeededProperty(400)]
     public Property The_limit_holds_through_suspension_expiry_and_clock_jumps() => AfterEveryStep(
         TurbulentHistories.Inboxes.OnAnyVersion,
         step => Check(step, step.After.Limits.InboxMax),
@@ -44,8 +44,16 @@ public sealed class InboxProperties(ITestOutputHelper output) : HistoryPropertie
         ("an inviter is demoted", step => IsRevoked(step, InviteRevokeCause.InviterDemoted)),
         ("an inviter is kicked", step => IsRevoked(step, InviteRevokeCause.InviterKicked)),
         ("an invited node joins in another way", step => IsRevoked(step, InviteRevokeCause.Joined)),
+        ("an invite is sent while the leader's clock lags", step => ClockLags(step) && step.Emitted<InviteCreated>().Any()),
+        ("an invite is accepted while the leader's clock lags", step => ClockLags(step) && step.Had<RespondInvite>(Code.Ok, response => response.Accept)),
         ("a clock correction would overfill an inbox", step =>
             step.Before.Header.Hold.IsActive && step.Emitted<ClusterTimeCorrected>().Any() && step.Emitted<InviteExpired>().Any()));
+
+    [SeededProperty(50)]
+    public Property A_network_that_reuses_an_id_inherits_no_invite() => AfterEveryStep(
+        TurbulentHistories.ReusedIds.OnAnyVersion,
+        step => Check(step, step.After.Limits.InboxMax),
+        ("a network with invites is deleted", step => IsRevoked(step, InviteRevokeCause.NetworkDeleted)));
 
     [SeededProperty(100)]
     public Property Every_command_keeps_the_inbox_rules() => AfterEveryStep(Histories.OfEverything, step => Check(step, limit: 100), EveryCommand);
@@ -153,6 +161,8 @@ public sealed class InboxProperties(ITestOutputHelper output) : HistoryPropertie
         StoredRecords.Of(state).Invites.Find(invite => invite.Network == response.Network && invite.Target == response.Node);
 
     private static long? AgeOf(Step step, RespondInvite response) => step.After.ClusterTime - Find(step.Before, response)?.CreatedAt;
+
+    private static bool ClockLags(Step step) => step.Earlier.Clock < step.After.ClusterTime;
 
     private static bool IsRevoked(Step step, string cause) => step.Emitted<InviteRevoked>().Any(revoked => revoked.Cause == cause);
 

@@ -45,12 +45,23 @@ public sealed class OwnerProperties(ITestOutputHelper output) : HistoryPropertie
         ]);
 
     [SeededProperty(100)]
+    public Property A_network_that_reuses_an_id_starts_with_only_its_owner() => AfterEveryStep(
+        TurbulentHistories.ReusedIds.OnAnyVersion,
+        Check,
+        ("the previous network's members are not yet swept", step => FormerMembers(step).Skip(1).Any()),
+        ("the creator is one of those members", step => FormerMembers(step).Any(member => step.Had<CreateNetwork>(Code.Ok, m => m.Creator == member.Node))));
+
+    [SeededProperty(100)]
     public Property Every_command_keeps_one_owner() => AfterEveryStep(Histories.OfEverything, Check, EveryCommand);
 
     private static void Check(Step step)
     {
         AssertOneOwner(step.After);
-        step.Parts().ForEach(AssertRightOwner);
+        foreach (var part in step.Parts())
+        {
+            AssertRightOwner(part);
+            AssertNewNetworkHasOnlyItsOwner(part);
+        }
     }
 
     private static void AssertOneOwner(MembershipState state)
@@ -62,7 +73,18 @@ public sealed class OwnerProperties(ITestOutputHelper output) : HistoryPropertie
             Assert.InRange(members.Count(member => member.Role == Role.Owner), least, 1);
         }
 
-        StateRules.NetworksWithMembersHaveOneOwner(state);
+        StateRules.Check(state);
+    }
+
+    private static void AssertNewNetworkHasOnlyItsOwner(Step step)
+    {
+        foreach (var (create, outcome) in step.Sent<CreateNetwork>().Where(sent => sent.Outcome.IsOk))
+        {
+            var owner = Assert.Single(StoredRecords.Of(step.After).Members[outcome.Results.Network]);
+            Assert.Equal((create.Creator, Role.Owner), (owner.Node, owner.Role));
+            Assert.False(owner.IsGuest, "The owner has inherited an expiry.");
+            Assert.False(owner.IsSuspended, "The owner has inherited a suspension.");
+        }
     }
 
     // The owner changes only by a transfer or by succession. A transfer turns the previous owner into an admin, and never goes to a suspended member.
@@ -83,7 +105,8 @@ public sealed class OwnerProperties(ITestOutputHelper output) : HistoryPropertie
 
     private static NodeId? ExpectedOwnerWithoutTransfer(Step step, NetworkId network)
     {
-        var remaining = StoredRecords.Of(step.Before).Members[network].Where(member => member.Survives(step)).ToList();
+        var isNew = !StoredRecords.Of(step.Before).Networks.ContainsKey(network);
+        var remaining = StoredRecords.Of(step.Before).Members[network].Where(member => !isNew && member.Survives(step)).ToList();
         var owner = remaining.Find(member => member.Role == Role.Owner);
         var firstJoiner = StoredRecords.Of(step.After).Members[network].FirstOrDefault(member => member.IsLive);
         return (owner ?? Successor(remaining, step.After.Version) ?? firstJoiner)?.Node;
@@ -121,6 +144,9 @@ public sealed class OwnerProperties(ITestOutputHelper output) : HistoryPropertie
         state.Members(network).FirstOrDefault(member => member.Role == Role.Owner)?.Address.Node;
 
     private static IEnumerable<StoredMember> StoredMembers(MembershipState state) => StoredRecords.Of(state).Members.SelectMany(members => members);
+
+    private static IEnumerable<StoredMember> FormerMembers(Step step) =>
+        step.Emitted<NetworkCreated>().SelectMany(created => StoredRecords.Of(step.Before).Members[created.Network]);
 
     private static IEnumerable<Rank> RanksOfSuccessors(Step step) => step.Emitted<OwnerChanged>()
         .Select(change => StoredRecords.Of(step.Before).Member(change.Network, change.NewOwner)).OfType<StoredMember>().Select(RankOf);

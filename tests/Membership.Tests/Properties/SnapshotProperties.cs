@@ -15,9 +15,14 @@ namespace Membership.Tests.Properties;
 /// <summary>A replica that installs a snapshot has the same state as one that applied the whole log, in every field and index.</summary>
 public sealed class SnapshotProperties(ITestOutputHelper output) : HistoryProperties(output)
 {
+    private const int RestartInterval = 6;
+
     private static readonly Arbitrary<int> Position = Gen.Choose(0, 999_999).ToArbitrary();
 
     private static readonly Arbitrary<int> RecordSeed = Gen.Choose(0, int.MaxValue - 1).ToArbitrary();
+
+    // The smallest size gives each record its own block. Only blocks of some hundred bytes get compressed.
+    private static readonly int[] BlockSizes = [1, 300, 1_000, 3_000, SnapshotLayout.BlockRawTarget];
 
     // Generated records must reach every other field, so a new table fails the property until a record kind fills it.
     private static readonly string[] NotGenerated =
@@ -39,7 +44,7 @@ public sealed class SnapshotProperties(ITestOutputHelper output) : HistoryProper
             foreach (var sent in history.Steps.Where(IsSnapshot))
             {
                 var follower = new MembershipStore(StateOfFollower(sent));
-                follower.ReplaceState(new MemoryStream(Replayer.SnapshotOf(sent.After)));
+                follower.ReplaceState(new MemoryStream(InBlocks(sent.After)));
                 Records.AssertEqual(sent.After, follower.Current);
                 StateFields.AssertRestored(sent.After, follower.Current);
                 ApplyRest(history, follower);
@@ -64,7 +69,7 @@ public sealed class SnapshotProperties(ITestOutputHelper output) : HistoryProper
                 {
                     var before = StateOfFollower(sent);
                     var follower = new MembershipStore(before);
-                    var snapshot = Replayer.SnapshotOf(sent.After);
+                    var snapshot = InBlocks(sent.After);
                     var at = position % snapshot.Length;
                     byte[][] invalid =
                     [
@@ -92,7 +97,7 @@ public sealed class SnapshotProperties(ITestOutputHelper output) : HistoryProper
         var cut = position % (entries.Count + 1);
         var whole = Replayer.Founded(log.Limits);
         whole.Apply(entries.Take(cut));
-        var (rest, decided) = (Replayer.Restored(whole.Snapshot(), log.Limits), whole.Outcomes.Count);
+        var (rest, decided) = (Replayer.Restored(InBlocks(whole.State), log.Limits), whole.Outcomes.Count);
         StateFields.AssertRestored(whole.State, rest.State);
         whole.Apply(entries.Skip(cut));
         rest.Apply(entries.Skip(cut));
@@ -115,9 +120,21 @@ public sealed class SnapshotProperties(ITestOutputHelper output) : HistoryProper
         FollowWithRestarts,
         AtRestart("members of a deleted network", tables => tables.MembersOfDeleted > 0),
         AtRestart("an expired member", tables => tables.Ends.ExpiredMembers > 0),
+        AtRestart("a policy", tables => !tables.ExprPolicies.IsEmpty),
         AtRestart("a suspension", tables => !tables.Suspensions.IsEmpty),
         ("a restart during a hold", step => IsRestart(step) && step.After.HoldsRecords),
         ("a restart after a network became open", step => IsRestart(step) && StoredRecords.Of(step.After).Networks.Values.Any(n => n.OpenedRevision > 0)));
+
+    [Fact]
+    public void A_large_state_survives_a_snapshot_with_the_real_block_size()
+    {
+        var fleet = Themes.Nodes(5_000).Cast<Request>().Chunk(500).Select(steps => Request.Transaction(Request.Admin, [], steps));
+        var state = History.Of([new Upgrade(MembershipState.NewestVersion), .. Themes.Village, Request.SetExprPolicy("red", "one"), .. fleet]).State;
+        var snapshot = Replayer.SnapshotOf(state);
+
+        Assert.InRange(CountRecordBlocks(snapshot), 3, int.MaxValue);
+        StateFields.AssertRestored(state, Replayer.Restored(snapshot, state.Limits).State);
+    }
 
     [SeededProperty(200)]
     public Property Every_field_of_every_record_survives_a_snapshot() => Prop.ForAll(RecordSeed, seed =>
@@ -125,7 +142,7 @@ public sealed class SnapshotProperties(ITestOutputHelper output) : HistoryProper
         var state = History.Empty.State;
         foreach (var (linked, random) in GeneratedRecord.OfEveryKind(new(seed))) state = random.AddTo(linked.AddTo(state));
         Verify(
-            () => StateFields.AssertRestored(state, SnapshotReader.Read(new MemoryStream(Replayer.SnapshotOf(state)), state.Limits, isStrict: false)),
+            () => StateFields.AssertRestored(state, SnapshotReader.Read(new MemoryStream(InBlocks(state, seed)), state.Limits, isStrict: false)),
             () => StateFields.CountValues(state).ExceptBy(NotGenerated, count => count.Key).Select(count => ($"{count.Key} has a value", count.Value)));
     });
 
@@ -141,7 +158,7 @@ public sealed class SnapshotProperties(ITestOutputHelper output) : HistoryProper
         }
     });
 
-    // The follower always restarts from its own snapshot, so anything that it loses stays lost.
+    // The follower always continues from its own snapshot, so anything that it loses stays lost. The snapshot replaces a different state.
     private static void FollowWithRestarts(History history)
     {
         var follower = new MembershipStore(History.Founded(history.State.Limits).State);
@@ -149,13 +166,50 @@ public sealed class SnapshotProperties(ITestOutputHelper output) : HistoryProper
         {
             Apply(step, follower);
             if (!IsRestart(step) && step.After != history.State) continue;
-            follower.ReplaceState(new MemoryStream(Replayer.SnapshotOf(follower.Current)));
+            var snapshot = InBlocks(follower.Current);
+            follower = Diverge(step);
+            follower.ReplaceState(new MemoryStream(snapshot));
             StateFields.AssertRestored(step.After, follower.Current);
         }
     }
 
+    // Returns a store that has applied up to two other entries instead of the step's. It is thus behind the step, at the same index, or ahead.
+    private static MembershipStore Diverge(Step step)
+    {
+        var store = new MembershipStore(step.Before);
+        var other = step.Earlier;
+        for (var stray = 0; stray < step.After.AppliedIndex / RestartInterval % 3; stray++)
+        {
+            other = other.Then(Request.Register($"stray{stray}"));
+            Apply(other.Steps[^1], store);
+        }
+
+        return store;
+    }
+
+    // The block size follows from the state, so that a shrunk history fails in the same way.
+    private static byte[] InBlocks(MembershipState state) => InBlocks(state, state.AppliedIndex);
+
+    private static byte[] InBlocks(MembershipState state, long choice)
+    {
+        var bytes = new MemoryStream();
+        SnapshotWriter.Write(state, bytes, BlockSizes[choice % BlockSizes.Length]);
+        return bytes.ToArray();
+    }
+
+    private static int CountRecordBlocks(byte[] snapshot)
+    {
+        using var blocks = new SnapshotBlockReader(new MemoryStream(snapshot));
+        blocks.ReadMagic();
+        blocks.TryReadBlock(out _);
+        var count = 0;
+        while (blocks.TryReadBlock(out _)) count++;
+        return count;
+    }
+
     // The members of a deleted network remain for only a few entries, which periodic restarts would often miss.
-    private static bool IsRestart(Step step) => step.Command.WritesEntry && (step.After.AppliedIndex % 6 == 0 || step.After.Tables.MembersOfDeleted > 0);
+    private static bool IsRestart(Step step) =>
+        step.Command.WritesEntry && (step.After.AppliedIndex % RestartInterval == 0 || step.After.Tables.MembersOfDeleted > 0);
 
     private static (string, Func<Step, bool>) AtRestart(string what, Func<Tables, bool> has) =>
         ($"a restart with {what}", step => IsRestart(step) && has(step.After.Tables));

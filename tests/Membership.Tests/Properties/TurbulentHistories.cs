@@ -6,7 +6,7 @@ using static Membership.Testing.FsCheck.Picker;
 
 namespace Membership.Tests.Properties;
 
-/// <summary>Histories in which a few nodes are often suspended or expire, the sweep falls behind, and the clock jumps ahead and is corrected.</summary>
+/// <summary>Histories in which a few nodes are often suspended or expire, the sweep falls behind, and the clock lags, jumps ahead and is corrected.</summary>
 internal static class TurbulentHistories
 {
     private static readonly Limits Tight = new() { ExpiredMax = 1, SweepMax = 1, DeletedMembersMax = 1, InboxMax = 2, RenewalWaitMaxMs = 120_000 };
@@ -17,7 +17,7 @@ internal static class TurbulentHistories
     [
         (5, PeerGenerators.SuspendMember), (4, PeerGenerators.SuspendNode), (7, ExpiryGenerators.SetMemberExpiry), (2, ExpiryGenerators.SetNodeExpiry),
         (2, ExpiryGenerators.SetEphemeral), (3, ClockGenerators.Wait), (5, JumpOrCorrect), (2, NodeGenerators.Register), (5, Any),
-        (2, TransactionGenerator.Transaction),
+        (2, TransactionGenerator.Transaction), (2, Lag),
     ]);
 
     private static readonly Command[] Staffed =
@@ -49,10 +49,25 @@ internal static class TurbulentHistories
         (40, Turbulence), (30, ActOnExpiredMember), (10, RemoveOwner), (12, MemberGenerators.SetMember), (4, DeleteWithMembers),
         (2, NetworkGenerators.Create), (4, NetworkGenerators.OpenOrClose));
 
-    public static Theme[] All => [Owners, Inboxes, Unswept];
+    /// <summary>All network ids are taken, so each new network reuses the id of a deleted one, often before the sweep has removed its members.</summary>
+    public static Theme ReusedIds { get; } = Of(
+        Tight with { MaxNetworkId = 4 },
+        [.. Staffed, Request.SetExprPolicy("red", "one")],
+        (25, Turbulence), (30, ReplaceNetwork), (18, MemberGenerators.SetMember), (5, MemberGenerators.Join), (10, InviteGenerators.Invite),
+        (4, InviteGenerators.Respond), (4, NetworkGenerators.SetExprPolicy), (4, NetworkGenerators.SetPolicy), (3, NetworkGenerators.Rename));
 
-    private static Theme Of(Command[] opening, params (int Weight, Generator Generate)[] weights) =>
-        new(opening, new(50, Mix(weights)) { Lifetimes = Lifetimes }, Tight);
+    public static Theme[] All => [Owners, Inboxes, Unswept, ReusedIds];
+
+    private static Theme Of(Command[] opening, params (int Weight, Generator Generate)[] weights) => Of(Tight, opening, weights);
+
+    private static Theme Of(Limits limits, Command[] opening, params (int Weight, Generator Generate)[] weights) =>
+        new(opening, new(50, Mix(weights)) { Lifetimes = Lifetimes }, limits);
+
+    // A new leader's clock can be behind cluster time.
+    private static Gen<Command> Lag(Picker pick) => Gen.Elements<Command>(new Advance(-1), new Advance(-5_000), new Advance(-60_000));
+
+    private static Gen<Command> ReplaceNetwork(Picker pick) =>
+        pick.State.Tables.FreedIds.IsEmpty ? DeleteWithMembers(pick) : NetworkGenerators.Create(pick);
 
     private static Gen<Command> JumpOrCorrect(Picker pick)
     {
