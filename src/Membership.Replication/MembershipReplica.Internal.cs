@@ -54,8 +54,8 @@ public sealed partial class MembershipReplica
     /// <summary>True while this replica knows a leader.</summary>
     internal bool HasLeader => Engine.HasLeader;
 
-    /// <summary>True when this replica has been cut off from the others for so long that a request would probably time out.</summary>
-    internal bool IsCutOff => Engine.Progress.IsCutOffFor(_options.RequestLimit / 2);
+    /// <summary>True when this replica has been cut off from the others for longer than a request waits. A shorter outage must fail no request.</summary>
+    internal bool IsCutOff => Engine.Progress.IsCutOffFor(_options.RequestLimit);
 
     /// <summary>The number of times that the whole <see cref="State"/> was replaced, for example by a snapshot. Applied entries are not counted.</summary>
     internal int StateReplacements => Serving.StateReplacements;

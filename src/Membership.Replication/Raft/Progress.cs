@@ -20,7 +20,8 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
     private volatile int _ticksWithoutAnswer;
     private volatile int _ticksWithoutApplying;
     private volatile int _ticksWithoutProgress;
-    private volatile int _ticksAlone;
+    private volatile int _ticksOfOutage;
+    private volatile bool _isAlone;
     private volatile bool _hasMoved;
     private volatile PeerClient? _leader;
     private long _received;
@@ -50,8 +51,8 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
 
     private bool IsStuck => _ticksWithoutProgress * Period > Patience;
 
-    /// <summary>Returns true when no other voter has responded, or waiting entries have not moved, for this long. A failover alone causes neither.</summary>
-    public bool IsCutOffFor(TimeSpan time) => int.Max(_ticksAlone, _ticksWithoutProgress) * Period > time;
+    /// <summary>Returns true when this replica has been unable to serve for this long, and the cause is not just an election.</summary>
+    public bool IsCutOffFor(TimeSpan time) => _ticksOfOutage * Period > time && (_isAlone || _ticksWithoutProgress * Period > PatienceMin);
 
     /// <summary>Records that a part of the waiting entries has arrived here, or at a follower of this replica.</summary>
     public void OnMoved() => _hasMoved = true;
@@ -95,8 +96,9 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
         _received = received;
         leader?.LostBatch.ForgetUnless(cluster.AuditTrail.Term);
         MeasureEntries(leaderId, answers);
-        var hasContact = voters.Count == 0 || answers.Exists(answer => cluster.Clock.GetElapsedTime(answer.ArrivedAt) <= PatienceMin);
-        _ticksAlone = hasContact ? 0 : _ticksAlone + 1;
+        _isAlone = voters.Count > 0 && answers.TrueForAll(answer => cluster.Clock.GetElapsedTime(answer.ArrivedAt) > PatienceMin);
+        var canServe = leaderId is not null && !_isAlone && _ticksWithoutProgress == 0;
+        _ticksOfOutage = canServe ? 0 : _ticksOfOutage + 1;
     }
 
     /// <summary>On the leader, returns the reason why it must give way; null while a majority gets changes committed through it.</summary>

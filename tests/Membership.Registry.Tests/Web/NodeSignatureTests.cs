@@ -203,22 +203,30 @@ public sealed class NodeSignatureTests
         Assert.Equal("503 unavailable", await service.AskAsync(await SignAsync(key, cluster.Time)));
     }
 
-    [Fact]
+    [Theory]
     [Trait("Category", "Extended")]
-    public async Task A_replica_that_stays_cut_off_sends_the_node_elsewhere_before_a_read_times_out()
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Signed_requests_fail_early_only_once_an_outage_has_outlasted_the_request_timeout(bool isReader)
     {
-        await using var cluster = await MembershipTestCluster.StartAsync(3, new() { ConfigureReplica = options => options.RequestLimitMs = 16_000 });
-        var follower = cluster.Followers[0];
-        await using var service = await StartAsync(follower);
+        const int TimeoutMs = 10_000;
+        await using var cluster = await MembershipTestCluster.StartAsync(3, new() { ConfigureReplica = options => options.RequestLimitMs = TimeoutMs });
+        var host = isReader ? await cluster.AddReaderAsync() : cluster.Followers[0];
+        await using var service = await StartAsync(host);
         var key = (await cluster.AddNodeAsync()).Key;
-        await follower.CutOffAsync();
-        await Wait.UntilAsync(() => follower.Replica.IsCutOff, "the replica to notice");
+        Assert.Equal("1:", await service.AskAsync(await SignAsync(key, cluster.Time)));
+        var outage = cluster.Time.GetTimestamp();
+        await host.CutOffAsync();
+        await Wait.UntilAsync(() => host.Replica.IsCutOff, "the replica to notice");
 
-        var earlier = follower.Replica.TryReadAsync();
+        // A slow machine can only lengthen this time.
+        Assert.InRange(cluster.Time.GetElapsedTime(outage), TimeSpan.FromMilliseconds(TimeoutMs), TimeSpan.MaxValue);
+        var earlier = host.Replica.TryReadAsync();
         Assert.Equal("503 unavailable", await service.AskAsync(await SignAsync(key, cluster.Time)));
         Assert.False(earlier.IsCompleted);
 
         await cluster.HealAsync();
+        await Wait.UntilAsync(() => !host.Replica.IsCutOff, "the replica to recover");
         Assert.Equal("1:pay", await service.AskAsync(await SignAsync(key, cluster.Time, body: "pay")));
     }
 
