@@ -97,7 +97,10 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
         leader?.LostBatch.ForgetUnless(cluster.AuditTrail.Term);
         MeasureEntries(leaderId, answers);
         _isAlone = voters.Count > 0 && answers.TrueForAll(answer => cluster.Clock.GetElapsedTime(answer.ArrivedAt) > PatienceMin);
-        var canServe = leaderId is not null && !_isAlone && _ticksWithoutProgress == 0;
+
+        // A leader that must give way still serves its own callers, but the outage has already begun for those of the other replicas.
+        var hasSoundLeader = cluster.IsElected ? FindHindrance() is null : leaderId is not null;
+        var canServe = hasSoundLeader && !_isAlone && _ticksWithoutProgress == 0;
         _ticksOfOutage = canServe ? 0 : _ticksOfOutage + 1;
     }
 
