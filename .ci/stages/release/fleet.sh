@@ -10,9 +10,9 @@ first=Inbound,Outbound,Killed,SlowLeader,SlowDisks
 second=Restart,Paused,SlowFollower,Storm,StormAndInbound
 
 fleet --Faults=$first --ElectionMs=300
-fleet --Faults=Latency,$second --ServerGc=true
+fleet --Faults=Latency,Republish,$second --ServerGc=true
 fleet --Faults=Latency,$first --Proxy=nginx --FaultNodes=3000 --ServerGc=true
-fleet --Faults=$second --Proxy=nginx --FaultNodes=3000 --ElectionMs=300
+fleet --Faults=Republish,$second --Proxy=nginx --FaultNodes=3000 --ElectionMs=300
 fleet --Faults=$first --Proxy=caddy --FaultNodes=2000 --ElectionMs=300 --ServerGc=true
 fleet --Faults=Latency,$second --Proxy=caddy --FaultNodes=2000
 fleet --Faults=Latency --ElectionMs=2000

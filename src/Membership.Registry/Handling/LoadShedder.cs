@@ -134,7 +134,10 @@ internal sealed class LoadShedder(int permits, TimeSpan retryMax, TimeProvider t
 internal sealed class LoadShedders
 {
     // A renewal holds its permit for several round trips and flushes, so a limit per CPU would shed a distant fleet while the CPUs are idle.
-    private const int SignedPermits = 1024;
+    private const int RenewalPermits = 1024;
+
+    // A request with a body usually causes more work after it has returned its permit, so fewer of them may start together.
+    private const int BodyPermitsMin = 384;
 
     // Enrolments run as the host's admin, and must leave most of its 1 000 open writes to kicks and suspensions.
     private static readonly int Cpus = Math.Min(Environment.ProcessorCount, 8);
@@ -143,8 +146,8 @@ internal sealed class LoadShedders
     public LoadShedders(Action<string> report)
     {
         var time = TimeProvider.System;
-        SignedWithoutBody = new(SignedPermits, WithinLease, time, () => report("signed requests without a body"));
-        SignedWithBody = new(SignedPermits, WithinLease, time, () => report("signed requests with a body"));
+        SignedWithoutBody = new(RenewalPermits, WithinLease, time, () => report("signed requests without a body"));
+        SignedWithBody = new(Math.Max(BodyPermitsMin, 128 * Cpus), WithinLease, time, () => report("signed requests with a body"));
         Streams = new(64 * Cpus, WithinLease, time, () => report("new peer streams"));
         Enrolments = new(32 * Cpus, RetrySchedule.EnrolmentDelayMax, time, () => report("enrolments"));
     }

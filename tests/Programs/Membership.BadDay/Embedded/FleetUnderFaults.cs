@@ -17,6 +17,7 @@ internal enum Fault
     Restart,
     Storm,
     StormAndInbound,
+    Republish,
 }
 
 /// <summary>The combined fleet test: machines renew and follow their peers while the hosts suffer faults. DESIGN.md lists the faults and the checks.</summary>
@@ -26,6 +27,7 @@ internal sealed class FleetUnderFaults(SoakSettings settings, Hosts hosts, LoadB
     private const int StretchForPausesMax = 4;
     private const int StormMachines = 3_000;
     private const int StormPerSecond = 1_000;
+    private const string OtherEndpoint = "192.0.2.2:51820";
 
     // The manual requires more than one renewal interval plus the machines' request timeout. A storm can delay a renewal that long on top of a failover.
     private static readonly TimeSpan Lease = TimeSpan.FromSeconds(32);
@@ -130,6 +132,9 @@ internal sealed class FleetUnderFaults(SoakSettings settings, Hosts hosts, LoadB
             case Fault.Storm:
                 await StormAsync(() => Task.CompletedTask);
                 break;
+            case Fault.Republish:
+                await RepublishAsync();
+                break;
             case Fault.StormAndInbound:
                 await StormAsync(() => BreakLeaderAsync(fault, injector));
                 break;
@@ -147,6 +152,14 @@ internal sealed class FleetUnderFaults(SoakSettings settings, Hosts hosts, LoadB
         await meanwhile();
         await Task.WhenAll(boots);
         if (stop.IsCancellationRequested) report.Fail("some machines never got in");
+    }
+
+    // The host writes each endpoint with its own rights, so these writes compete with the admin's.
+    private async Task RepublishAsync()
+    {
+        using var stop = new CancellationTokenSource(RecoveryMax);
+        await Task.WhenAll(_machines.Select(machine => machine.PublishAsync(OtherEndpoint, stop.Token)));
+        if (stop.IsCancellationRequested) report.Fail("some machines never published their endpoint");
     }
 
     private async Task BreakLeaderAsync(Fault fault, HostFaults injector)

@@ -47,8 +47,11 @@ internal sealed class StormMachine(int number, string joinKey, SoakSettings sett
     public async Task JoinAsync(CancellationToken stop)
     {
         await RetryAsync("enrolment", () => WithKeyAsync(EnrolAsync), stop);
-        await RetryAsync("endpoint", () => WithKeyAsync(key => balancer.PostAsync("endpoint", Source, () => Endpoint, key)), stop);
+        await PublishAsync(Endpoint, stop);
     }
+
+    public Task PublishAsync(string endpoint, CancellationToken stop) =>
+        RetryAsync("endpoint", () => WithKeyAsync(key => balancer.PostAsync("endpoint", Source, () => endpoint, key)), stop);
 
     /// <summary>Keeps the lease and the peer stream of a machine that has joined.</summary>
     public Task RunAsync(TimeSpan renewalInterval, CancellationToken stop) => Task.WhenAll(
