@@ -10,7 +10,11 @@ namespace SmallRegistry;
 
 internal sealed record NewHost(PublicKey Key, string Name, string Address, string Secret);
 
+internal sealed record RegisteredHost(NodeId Node);
+
 internal sealed record Report(string Address);
+
+internal sealed record ResolvedHost(NodeId Node, string Address);
 
 /// <summary>Nodes with a unique host name and an address. All of this data is in values of the node, and ends with the node.</summary>
 internal static class Hosts
@@ -29,7 +33,7 @@ internal static class Hosts
             .DeclareValue(new(LastSeen) { Quiet = true });
         var node = all.RegisterNode(host.Key);
         all.SetValue(node, HostName, host.Name).SetValue(node, Address, host.Address).SetValue(node, Secret, Hash(host.Secret)).SetValue(node, LastSeen, Now());
-        return Results.Ok(new { node = (await membership.RunTransactionAsync(all)).Require().IdOf(node) });
+        return Results.Ok(new RegisteredHost((await membership.RunTransactionAsync(all)).Require().IdOf(node)));
     }
 
     /// <summary>Stores the caller's address, and that the caller is alive. An unchanged address yields no event.</summary>
@@ -53,7 +57,7 @@ internal static class Hosts
 
         // A shared network is not enough, because peer rules and suspensions apply, too.
         return peer == caller || (await membership.ArePeersAsync(caller, peer)).Require()
-            ? Results.Ok(new { node = peer, address = (await membership.GetValueAsync(peer, Address)).Require().Content.ToString() })
+            ? Results.Ok(new ResolvedHost(peer, (await membership.GetValueAsync(peer, Address)).Require().Content.ToString()))
             : Results.NotFound();
     }
 

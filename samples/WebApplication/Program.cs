@@ -9,11 +9,19 @@ var builder = WebApplication.CreateBuilder(args);
 builder.Services.AddMembership(builder.Configuration);
 builder.Services.AddMembershipSubscription<Webhook>("webhook");
 builder.Services.AddMembershipLeaderJob<Cleanup>("cleanup");
-builder.Services.AddAuthentication().AddNodeSignatures(builder.Configuration.GetSection("Signatures").Bind);
+builder.Services.AddAuthentication().AddNodeSignatures(options =>
+{
+    // Native AOT cannot bind the whole object, which inherits a TimeProvider.
+    var settings = builder.Configuration.GetSection("Signatures");
+    settings.GetSection(nameof(options.Hosts)).Bind(options.Hosts);
+    options.BodyBytesMax = settings.GetValue(nameof(options.BodyBytesMax), options.BodyBytesMax);
+    options.AllowReplayedReads = settings.GetValue(nameof(options.AllowReplayedReads), options.AllowReplayedReads);
+});
 builder.Services.AddHttpClient();
 builder.Services.AddOpenTelemetry().WithMetrics(metrics => metrics.AddMeter(MembershipTelemetry.Name).AddPrometheusExporter());
 builder.Services.ConfigureHttpJsonOptions(json =>
 {
+    json.SerializerOptions.TypeInfoResolverChain.Add(AppJson.Default);
     json.SerializerOptions.Converters.Add(new MembershipJsonConverter());
     json.SerializerOptions.RespectNullableAnnotations = json.SerializerOptions.RespectRequiredConstructorParameters = true;
 });

@@ -6,6 +6,10 @@ using Results = Microsoft.AspNetCore.Http.Results;
 
 namespace SmallRegistry;
 
+internal sealed record ListedMember(NodeAddress Address, Role Role, IReadOnlyList<string> Tags, bool Suspended);
+
+internal sealed record Failure(Code Code);
+
 /// <summary>Routes that use the replica itself: mutations, outcomes and a viewer.</summary>
 internal static class ReplicaRoutes
 {
@@ -20,10 +24,10 @@ internal static class ReplicaRoutes
         {
             var read = await replica.TryReadAsync(network, (state, id) => new Viewer(state, Actor.Admin()).ListNodes(id));
             return read.Answer is { } members
-                ? Results.Ok(members.Items.Select(member => new { member.Address, member.Role, member.Tags, Suspended = member.IsSuspended }))
-                : Results.Json(new { read.Code }, statusCode: read.Code.ToHttpStatus());
+                ? Results.Ok(members.Items.Select(member => new ListedMember(member.Address, member.Role, member.Tags, member.IsSuspended)).ToList())
+                : Results.Json(new Failure(read.Code), AppJson.Default.Failure, statusCode: read.Code.ToHttpStatus());
         });
     }
 
-    private static IResult Show(Outcome outcome) => Results.Json(outcome, statusCode: outcome.Code.ToHttpStatus());
+    private static IResult Show(Outcome outcome) => Results.Json(outcome, AppJson.Default.Outcome, statusCode: outcome.Code.ToHttpStatus());
 }

@@ -7,6 +7,8 @@ namespace SmallRegistry;
 
 internal sealed record NewTeam(string Name, NodeId Owner, NodeId[] Members);
 
+internal sealed record CreatedTeam(NetworkId Network);
+
 /// <summary>A team is a network that appears with all its members, or not at all.</summary>
 internal static class Teams
 {
@@ -22,6 +24,6 @@ internal static class Teams
 
         // With a key, a caller that missed the answer can send the request again, to any replica.
         var once = key is null ? membership : membership.WithIdempotencyKey($"{key}");
-        return Results.Ok(new { network = (await once.RunTransactionAsync(all)).Require().IdOf(network) });
+        return Results.Ok(new CreatedTeam((await once.RunTransactionAsync(all)).Require().IdOf(network)));
     }
 }

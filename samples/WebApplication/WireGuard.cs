@@ -12,6 +12,8 @@ namespace SmallRegistry;
 
 internal sealed record Tunnel(PublicKey Key, string Endpoint);
 
+internal sealed record EnrolledMachine(NodeId Node, NetworkId Network, string Address, bool KeyNotApplied, bool Suspended);
+
 /// <summary>Coordinates a WireGuard mesh. A machine enrols with a join key, publishes its tunnel, and follows the changes of its peers.</summary>
 /// <remarks>The registry applies the peer rules and suspensions of the network to each list of peers, so they need no code here.</remarks>
 internal static class WireGuard
@@ -50,7 +52,7 @@ internal static class WireGuard
 
         // A suspended machine may enrol again, and gets no peers. A route that also hands out secrets must withhold them from it.
         var address = $"{IPv6Of(enrolled.Network, enrolled.Node)}/96";
-        return Results.Ok(new { enrolled.Node, enrolled.Network, address, enrolled.KeyNotApplied, suspended = enrolled.IsSuspended });
+        return Results.Ok(new EnrolledMachine(enrolled.Node, enrolled.Network, address, enrolled.KeyNotApplied, enrolled.IsSuspended));
     }
 
     private static async Task<EnrolledNode> EnrolWithNumberAsync(EnrolmentContext machine)

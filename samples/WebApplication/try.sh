@@ -11,7 +11,7 @@ declare -A started
 end() { kill "${started[@]}" 2>/dev/null && wait "${started[@]}" 2>/dev/null || true; }
 trap end EXIT
 for replica in a b c; do
-  dotnet WebApplication.dll --environment $replica --Membership:Bootstrap=true --HostLifetime 00:00:15 >$replica.log 2>&1 &
+  ./WebApplication --environment $replica --Membership:Bootstrap=true --HostLifetime 00:00:15 >$replica.log 2>&1 &
   started[$replica]=$!
 done
 

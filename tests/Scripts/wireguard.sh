@@ -46,7 +46,7 @@ chmod 600 secret tokens
 cp "$1"/appsettings*.json .
 replicas=(a b c)
 for m in "${machines[@]}"; do
-  dotnet "$1/WebApplication.dll" --environment "${replicas[m]}" --Urls "http://0.0.0.0:231${m}0" --AllowedHosts '127.0.0.1;192.0.2.100' \
+  "$1/WebApplication" --environment "${replicas[m]}" --Urls "http://0.0.0.0:231${m}0" --AllowedHosts '127.0.0.1;192.0.2.100' \
     --Membership:Bootstrap=true --Signatures:Hosts:0 192.0.2.100 >replica$m.log 2>&1 &
 done
 for m in "${machines[@]}"; do await "replica $m is healthy" curl -fs --noproxy '*' "http://127.0.0.1:231${m}0/health"; done

@@ -1,14 +1,16 @@
 # shellcheck shell=bash
-# The short bad day behind Caddy, and the whole one behind nginx: 1 000 machines for 20 minutes. Nothing else may use the processors meanwhile.
+# The short bad day with the native sample behind Caddy, and the whole one behind nginx: 1 000 machines for 20 minutes. Nothing else may use the CPUs meanwhile.
 
-require ip=iproute2 nginx=nginx-light nft=nftables
+require ip=iproute2 nginx=nginx-light nft=nftables curl gcc=build-essential
 require_caddy
 
 # The sample must not find the packages of an earlier run, which had the same version.
 rm -rf artifacts/{packages,web-application} samples/WebApplication/{bin,obj}
 compile pack
 compile publish samples/WebApplication -o artifacts/web-application/bin
+step "publish the native sample" dotnet publish samples/WebApplication --nologo -v q -p:PublishAot=true -o artifacts/web-application/native
 compile build tests/Programs/Membership.BadDay -c Release
-day=(tests/Scripts/bad-day.sh artifacts/web-application/bin tests/Programs/Membership.BadDay/bin/Release/net10.0/Membership.BadDay)
-check "short bad day behind Caddy" timeout 600 "${day[@]}" 100 40 caddy
-check "bad day" timeout 1800 "${day[@]}"
+day=tests/Programs/Membership.BadDay/bin/Release/net10.0/Membership.BadDay
+check "routes of the native sample" timeout 300 samples/WebApplication/try.sh artifacts/web-application/native
+check "short bad day with the native sample" timeout 600 tests/Scripts/bad-day.sh artifacts/web-application/native $day 100 40 caddy
+check "bad day" timeout 1800 tests/Scripts/bad-day.sh artifacts/web-application/bin $day

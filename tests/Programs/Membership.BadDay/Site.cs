@@ -203,7 +203,7 @@ internal sealed class Site : IAsyncDisposable
     }
 
     private void Start(int host) => _hosts[host] = ChildProcess.Start(
-        [.. On(host), "dotnet", Path.Combine(_application, "WebApplication.dll"), .. SettingsOf(host)], Container, $"host{host}.log");
+        [.. On(host), Path.Combine(_application, "WebApplication"), .. SettingsOf(host)], Container, $"host{host}.log");
 
     private async Task<string?> TryGetAsync(int host, string path)
     {
