@@ -46,7 +46,7 @@ static int Usage()
         usage: dotnet run -c Release --project tests/Programs/Membership.Benchmarks -- <benchmark> [options]
 
           fleet     hosts and servers beside etcd and PostgreSQL, with 100 000 nodes and a million memberships
-          warmup    the first seconds of restarted hosts, with the settings of .NET and with those of the manual
+          warmup    the first enrolments of a restarted web host, in its default, precompiled and native builds
           builds    the hosts of this build in turns with those of another one
           distant   the latency beside etcd, with a round trip of 20 ms between the members
           servers   the native and the published server beside etcd, at rest and under load

@@ -62,6 +62,18 @@ publish() {
     export "$1=$folder/$3" || failed+=("the build of $3")
 }
 
+publish_web_hosts() {
+  local root="$project/../../.."
+  local sample="$root/samples/WebApplication"
+
+  # The sample must not find the packages of an earlier run, which had the same version.
+  rm -rf "$root/artifacts/web-application/packages" "$sample"/{bin,obj}
+  dotnet pack "$root" -v quiet --nologo -p:RunAnalyzers=false >&2
+  publish MEMBERSHIP_WEB_HOST "$sample" web-host/WebApplication -p:PublishReadyToRun=false -p:TieredPGO=true
+  publish MEMBERSHIP_PRECOMPILED_WEB_HOST "$sample" precompiled-web-host/WebApplication -p:PublishReadyToRun=true
+  publish MEMBERSHIP_NATIVE_WEB_HOST "$sample" native-web-host/WebApplication -p:PublishAot=true
+}
+
 describe_machine() {
   echo "# Benchmark results"
   echo
@@ -85,9 +97,8 @@ dotnet build -c Release -v quiet --nologo -p:RunAnalyzers=false "$project" || ex
 server="$project/../../../src/Membership.Server"
 ! wants 'fleet|servers|restart' || publish MEMBERSHIP_SERVER "$server" native-server/membership-server -p:Native=true
 ! wants 'servers|restart' || publish MEMBERSHIP_PUBLISHED_SERVER "$server" published-server/membership-server --no-self-contained
-! wants 'warmup|failover' || publish MEMBERSHIP_NATIVE_HOST "$project" native-host/Membership.Benchmarks -p:NativeHost=true
-! wants warmup ||
-  publish MEMBERSHIP_PRECOMPILED_HOST "$project" precompiled/Membership.Benchmarks.dll --no-self-contained -p:PublishReadyToRun=true
+! wants failover || publish MEMBERSHIP_NATIVE_HOST "$project" native-host/Membership.Benchmarks -p:NativeHost=true
+! wants warmup || publish_web_hosts
 
 # The files of the builds must not disturb the turns.
 sync

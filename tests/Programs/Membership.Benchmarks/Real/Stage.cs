@@ -29,10 +29,6 @@ internal sealed class Stage : IAsyncDisposable
     // User 0 only watches.
     private static IEnumerable<string> Users => Enumerable.Range(0, RealLoad.Clients + 1).Select(EtcdUser.NameOf);
 
-    /// <summary>Returns the callers within running hosts.</summary>
-    public static Contender CallersIn(string name, ReplicaGroup hosts, Fleet fleet) => new(name, hosts.ProcessIds, async load => LoadResult.Sum(
-        await Task.WhenAll(hosts.Processes.Select((host, i) => host.AskAsync<LoadResult>("mix", new HostOrder(i, hosts.Count, fleet, load))))));
-
     /// <summary>Starts hosts, and fills them.</summary>
     public async Task<ReplicaGroup> StartReplicasAsync(Fleet fleet, HostBuild build)
     {
@@ -90,6 +86,9 @@ internal sealed class Stage : IAsyncDisposable
         while (_running.TryPop(out var last)) await last.DisposeAsync();
         _folder.Delete(recursive: true);
     }
+
+    private static Contender CallersIn(string name, ReplicaGroup hosts, Fleet fleet) => new(name, hosts.ProcessIds, async load => LoadResult.Sum(
+        await Task.WhenAll(hosts.Processes.Select((host, i) => host.AskAsync<LoadResult>("mix", new HostOrder(i, hosts.Count, fleet, load))))));
 
     private T Keep<T>(T started)
         where T : IAsyncDisposable

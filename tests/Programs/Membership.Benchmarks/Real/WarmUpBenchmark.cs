@@ -1,74 +1,98 @@
 using System.Diagnostics;
 using Membership.Benchmarks.Infrastructure;
-using Membership.Benchmarks.Replicas;
 using Membership.Benchmarks.Reporting;
 
 namespace Membership.Benchmarks.Real;
 
-/// <summary>Restarts all hosts with the main fleet, and compares their first 10 s with their steady rate. Each build starts from the same data.</summary>
+/// <summary>Restarts a web host with the main fleet in each build, and measures how soon it enrols machines. Each build starts from the same data.</summary>
 internal static class WarmUpBenchmark
 {
-    private static readonly RealOrder Mix = new(RealOperation.Mix);
-
-    private static readonly Dictionary<string, string> NoProfile = new() { ["System.Runtime.TieredPGO"] = "false" };
+    private const int Machines = 10_000;
+    private const int WarmUpBatches = 2;
+    private const double MiB = 1 << 20;
 
     public static async Task<int> RunAsync(Options options)
     {
-        await using var stage = new Stage(options);
-        var hosts = await stage.StartReplicasAsync(Fleet.Main, HostBuild.Plain with { Settings = NoProfile });
-        await hosts.StopAllAsync();
-        foreach (var data in hosts.Ids.Select(hosts.DataOf)) Directory.Move(data, $"{data}.seeded");
-        var starts = FindBuilds(options).ToDictionary(build => build, _ => new List<Start>());
-        for (var round = 0; round < options.Rounds(full: 3, quick: 1); round++)
+        var starts = FindBuilds().Where(build => options.Wants(build.Name)).ToDictionary(build => build, _ => new List<Start>());
+        if (starts.Count == 0) throw new FormatException("No build of the sample WebApplication is published. Use compare.sh --only warmup.");
+        var folder = options.MakeFolder();
+        using var host = new WebHost(folder.FullName);
+        try
         {
-            foreach (var ((name, build), runs) in starts) runs.Add(await RestartAsync(options, hosts, name, build));
+            await SeedAsync(host, starts.Keys.Last());
+            for (var round = 0; round < options.Rounds(full: 3, quick: 3); round++)
+            {
+                foreach (var (build, runs) in starts) runs.Add(await RestartAsync(host, build));
+            }
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
         }
 
-        foreach (var ((name, _), runs) in starts)
+        var (baseline, itsRuns) = starts.First();
+        foreach (var ((name, _, _), runs) in starts)
         {
-            new Figure($"first_answer_{name}", "s").Print(new Spread(runs.Select(run => run.Seconds)));
-            new Figure($"first_10_s_{name}", "1/s").Print(new Spread(runs.Select(run => run.First)));
-            new Figure($"steady_{name}", "1/s").Print(new Spread(runs.Select(run => run.Steady)));
-            new Figure($"first_10_s_p99_{name}", "ms").Print(new Spread(runs.Select(run => run.FirstP99Ms)));
-            new Figure($"steady_p99_{name}", "ms").Print(new Spread(runs.Select(run => run.SteadyP99Ms)));
-            new Figure($"first_10_s_vs_steady_{name}", "x").Print(new Spread(runs.Select(run => run.First / run.Steady)));
+            new Figure($"first_response_{name}", "s").Print(new Spread(runs.Select(run => run.FirstResponse)));
+            new Figure($"enrolled_10000_{name}", "s").Print(new Spread(runs.Select(run => run.Enrolled)));
+            new Figure($"enrolled_10000_{name}_vs_{baseline.Name}", "x").Print(new Spread(runs.Zip(itsRuns, (run, other) => run.Enrolled / other.Enrolled)));
+            new Figure($"enrolled_10000_cpu_{name}", "s").Print(new Spread(runs.Select(run => run.CpuSeconds)));
+            new Figure($"warm_{name}", "1/s").Print(new Spread(runs.Select(run => run.WarmRate)));
+            new Figure($"resident_{name}", "MiB").Print(new Spread(runs.Select(run => run.ResidentBytes / MiB)));
         }
 
         return 0;
     }
 
-    // A quick run leaves out the two halves of the manual's settings.
-    private static IEnumerable<(string Name, HostBuild Build)> FindBuilds(Options options)
+    // The runtime reads its variables as hexadecimal, so "A" is 10 ms.
+    private static IEnumerable<Build> FindBuilds()
     {
-        var precompiled = Environment.GetEnvironmentVariable("MEMBERSHIP_PRECOMPILED_HOST");
-        var native = HostBuild.Native;
-        List<(string Name, HostBuild Build)> builds = [("defaults", HostBuild.Plain)];
-        var wantsHalves = !options.IsQuick || options.HasSelection;
-        if (wantsHalves) builds.Add(("no_pgo", HostBuild.Plain with { Settings = NoProfile }));
-        if (wantsHalves && precompiled is not null) builds.Add(("precompiled", HostBuild.Plain with { Program = precompiled }));
-        if (precompiled is not null) builds.Add(("manual", new(precompiled, NoProfile)));
-        if (native is not null) builds.Add(("native", native));
-        return builds.Where(build => options.Wants(build.Name));
+        if (Environment.GetEnvironmentVariable("MEMBERSHIP_WEB_HOST") is { } plain) yield return new("defaults", plain, []);
+        if (Environment.GetEnvironmentVariable("MEMBERSHIP_PRECOMPILED_WEB_HOST") is { } precompiled)
+        {
+            yield return new("precompiled", precompiled, []);
+            yield return new("tiering_delay", precompiled, new() { ["DOTNET_TC_CallCountingDelayMs"] = "A" });
+        }
+
+        if (Environment.GetEnvironmentVariable("MEMBERSHIP_NATIVE_WEB_HOST") is { } native)
+        {
+            yield return new("native", native, []);
+            yield return new("native_workstation", native, new() { ["DOTNET_gcServer"] = "0" });
+        }
     }
 
-    private static async Task<Start> RestartAsync(Options options, ReplicaGroup hosts, string name, HostBuild build)
+    // The first restart only warms up this process.
+    private static async Task SeedAsync(WebHost host, Build build)
     {
-        foreach (var data in hosts.Ids.Select(hosts.DataOf)) await ChildProcess.RunAsync("cp", "-a", $"{data}.seeded", data);
+        await using (host.Start(build.Program, build.Variables)) await host.SeedAsync(Fleet.Main);
+        Directory.Move(host.Data, $"{host.Data}.seeded");
+        await RestartAsync(host, build);
+    }
+
+    private static async Task<Start> RestartAsync(WebHost host, Build build)
+    {
+        await ChildProcess.RunAsync("cp", "-a", $"{host.Data}.seeded", host.Data);
         await ChildProcess.RunAsync("sync");
-        hosts.Build = build;
+        var requests = host.Prepare(Machines);
         var clock = Stopwatch.StartNew();
-        await hosts.FoundAsync();
-        await Task.WhenAll(hosts.Processes.Select(host => host.AskAsync<bool>("read")));
-        var seconds = clock.Elapsed.TotalSeconds;
-        var callers = Stage.CallersIn(name, hosts, Fleet.Main);
-        var first = await callers.Run(Mix with { Seconds = 10 });
-        await Turns.WarmUpAsync(callers, Mix);
-        var steady = await callers.Run(Mix with { Seconds = options.Run.TotalSeconds });
-        await hosts.StopAllAsync();
-        foreach (var id in hosts.Ids) hosts.Wipe(id);
-        return new(seconds, first.RateWithoutFailures(), steady.RateWithoutFailures(), first.P99Ms, steady.P99Ms);
+        await using var process = host.Start(build.Program, build.Variables);
+        await host.EnrolFirstAsync(process, requests[0]);
+        var firstResponse = clock.Elapsed.TotalSeconds;
+        await host.EnrolAsync(requests[1..]);
+        var cold = new Start(firstResponse, clock.Elapsed.TotalSeconds, ProcessUsage.CpuSecondsOf(process.Id), ProcessUsage.ResidentBytesOf(process.Id));
+
+        for (var batch = 0; batch < WarmUpBatches; batch++) await host.EnrolAsync(host.Prepare(Machines));
+        requests = host.Prepare(Machines);
+        clock.Restart();
+        await host.EnrolAsync(requests);
+        var warmRate = Machines / clock.Elapsed.TotalSeconds;
+        await process.KillAsync();
+        Directory.Delete(host.Data, recursive: true);
+        return cold with { WarmRate = warmRate };
     }
 
-    /// <summary>The seconds until all hosts answer a linearizable read, and the rates afterwards.</summary>
-    private sealed record Start(double Seconds, double First, double Steady, double FirstP99Ms, double SteadyP99Ms);
+    private sealed record Build(string Name, string Program, Dictionary<string, string> Variables);
+
+    /// <summary>The seconds from the start until the first and the last cold enrolment, and the host's usage by then.</summary>
+    private sealed record Start(double FirstResponse, double Enrolled, double CpuSeconds, long ResidentBytes, double WarmRate = 0);
 }

@@ -24,8 +24,8 @@ internal sealed class ReplicaGroup : ProcessCluster
             _relays.AddRange(new(known.Raft.Port, behind[0], _setup.RoundTrip), new(known.Peer.Port, behind[1], _setup.RoundTrip));
     }
 
-    /// <summary>The build for the next starts.</summary>
-    public HostBuild Build { get; set; } = HostBuild.Own;
+    /// <summary>The build of the hosts.</summary>
+    public HostBuild Build { get; init; } = HostBuild.Own;
 
     /// <summary>The size of the log after which a snapshot is taken. The default is that of the library.</summary>
     public long SnapshotBytes { get; init; } = 64L << 20;
