@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Threading.RateLimiting;
 using Membership.Registry.Throttling;
+using Membership.Replication.Telemetry;
 
 namespace Membership.Registry.Handling;
 

@@ -1,3 +1,5 @@
+using Membership.Replication.Telemetry;
+
 namespace Membership.Registry.Throttling;
 
 /// <summary>The share of one connection in the limits of its source. It must be disposed when the connection ends.</summary>

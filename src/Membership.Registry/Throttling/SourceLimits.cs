@@ -1,5 +1,6 @@
 using System.Net;
 using Membership.Registry.Wire;
+using Membership.Replication.Telemetry;
 
 namespace Membership.Registry.Throttling;
 

@@ -123,7 +123,7 @@ internal sealed class ThreadPoolMonitor : IThreadPoolWorkItem
             ThreadPool.GetMaxThreads(out var most, out _);
             ThreadPool.GetAvailableThreads(out var available, out _);
             busy = most - available;
-            var look = new PoolLook(passed, delay, before, busy, ThreadPool.PendingWorkItemCount, completed);
+            var look = new PoolLook(passed, delay, before, busy, ThreadPool.PendingWorkItemCount, completed, OverloadSignal.Shared.IsRaised);
             after = _rule.Choose(look, guest?.ExtraMax ?? 0);
             if (after != before && !ThreadPool.SetMinThreads(after = Math.Min(after, most), ports)) after = before;
             _rule.OnSet(after);

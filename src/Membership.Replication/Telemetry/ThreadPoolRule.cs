@@ -7,7 +7,8 @@ namespace Membership.Replication.Telemetry;
 /// <param name="Busy">The threads that run work.</param>
 /// <param name="Pending">The work items that wait.</param>
 /// <param name="Completed">The work items that have ended since the previous observation.</param>
-internal readonly record struct PoolLook(TimeSpan Passed, TimeSpan Delay, int Minimum, int Busy, long Pending, long Completed);
+/// <param name="IsOverloaded">See <see cref="OverloadSignal"/>.</param>
+internal readonly record struct PoolLook(TimeSpan Passed, TimeSpan Delay, int Minimum, int Busy, long Pending, long Completed, bool IsOverloaded = false);
 
 /// <summary>Chooses the minimum of the thread pool, so that blocked threads of the host do not delay heartbeats and votes. Not thread-safe.</summary>
 internal sealed class ThreadPoolRule
@@ -46,7 +47,9 @@ internal sealed class ThreadPoolRule
         // A minimum that the host has set meanwhile is its new own one.
         if (look.Minimum != _chosen) _own = _chosen = look.Minimum;
 
-        var lacksThreads = look.Delay >= DelayMax && look.Busy >= look.Minimum && look.Completed * BlockingItemMin < look.Busy * look.Passed;
+        // Under overload, short delays are normal. More threads would take CPU time from Raft, the GC and the JIT compiler.
+        var delayMax = look.IsOverloaded ? HarmfulDelay : DelayMax;
+        var lacksThreads = look.Delay >= delayMax && look.Busy >= look.Minimum && look.Completed * BlockingItemMin < look.Busy * look.Passed;
         _calm = lacksThreads ? TimeSpan.Zero : _calm + look.Passed;
         if (_calm >= HarmfulDelay) _step = StepMin;
         if (lacksThreads) _chosen = look.Busy + TakeStep(look);

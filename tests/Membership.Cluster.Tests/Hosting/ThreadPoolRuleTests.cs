@@ -29,6 +29,13 @@ public sealed class ThreadPoolRuleTests
     }
 
     [Fact]
+    public void An_overloaded_process_gets_threads_only_after_a_long_wait()
+    {
+        Assert.Equal(2, _rule.Choose(Blocked with { IsOverloaded = true, Delay = TimeSpan.FromMilliseconds(200) }, 256));
+        Assert.Equal(10, _rule.Choose(Blocked with { IsOverloaded = true }, 256));
+    }
+
+    [Fact]
     public void Separate_brief_stalls_add_only_a_few_threads_each()
     {
         Assert.Equal(72, _rule.Choose(Blocked with { Busy = 64 }, 256));

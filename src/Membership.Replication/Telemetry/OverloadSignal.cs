@@ -1,4 +1,4 @@
-namespace Membership.Registry.Throttling;
+namespace Membership.Replication.Telemetry;
 
 /// <summary>Remembers that requests have recently arrived faster than they could be served. Thread-safe.</summary>
 internal sealed class OverloadSignal(TimeProvider time)
