@@ -116,7 +116,7 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         ],
         ["ProgressSchedules"] =
         [
-            new("a leader stays although nothing is committed", Raft + "Progress.cs", "_ticksWithoutProgress * Period > Patience", "!ON && ..."),
+            new("a leader stays although nothing is committed", Raft + "Progress.cs", "_ticksWithoutProgress * Period > Patience;", "!ON && ..."),
             new(
                 "a leader counts two different majorities", Raft + "Progress.cs", "problems.Count <=",
                 "(ON ? problems.CountBy(problem => problem[0]).Select(kind => kind.Value).DefaultIfEmpty().Max() : problems.Count) <="),
