@@ -49,10 +49,13 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
         log.LastCommittedEntryIndex, log.LastAppliedIndex, (long)log.Flushes.Usual.TotalMilliseconds, (long)log.Flushes.Writing.TotalMilliseconds,
         (long)log.Flushes.Idle.TotalMilliseconds, cluster.AuditTrail.Term, log.LastEntryIndex);
 
+    /// <summary>How long this replica has been unable to serve. A new replica counts from its start until it has a leader and has reached a voter.</summary>
+    public TimeSpan Outage => _ticksOfOutage * Period;
+
     private bool IsStuck => _ticksWithoutProgress * Period > Patience;
 
     /// <summary>Returns true when this replica has been unable to serve for this long, and the cause is not just an election.</summary>
-    public bool IsCutOffFor(TimeSpan time) => _ticksOfOutage * Period > time && (_isAlone || _ticksWithoutProgress * Period > PatienceMin);
+    public bool IsCutOffFor(TimeSpan time) => Outage > time && (_isAlone || _ticksWithoutProgress * Period > PatienceMin);
 
     /// <summary>Records that a part of the waiting entries has arrived here, or at a follower of this replica.</summary>
     public void OnMoved() => _hasMoved = true;

@@ -216,6 +216,7 @@ public sealed class NodeSignatureTests
         var key = (await cluster.AddNodeAsync()).Key;
         Assert.Equal("1:", await service.AskAsync(await SignAsync(key, cluster.Time)));
         var outage = cluster.Time.GetTimestamp();
+        await Wait.UntilAsync(() => host.Replica.Engine.Progress.Outage == TimeSpan.Zero, "the replica to finish starting");
         await host.CutOffAsync();
         await Wait.UntilAsync(() => host.Replica.IsCutOff, "the replica to notice");
 
