@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Security.Cryptography;
 using Membership.Client;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace Membership.Web.Authentication;
 
@@ -9,6 +10,9 @@ namespace Membership.Web.Authentication;
 internal static class BodyDigest
 {
     private const int ChunkBytes = 16 << 10;
+
+    // ASP.NET Core's default. A longer body goes to a temporary file.
+    private const int BufferBytesMax = 30 << 10;
 
     /// <summary>Returns the reason to refuse the body; null when it matches. The route can read the body again, from memory or from a temporary file.</summary>
     /// <exception cref="MalformedHeaderException">The header is malformed.</exception>
@@ -19,7 +23,7 @@ internal static class BodyDigest
         var (name, algorithm) = digests.ContainsKey("sha-512") ? ("sha-512", HashAlgorithmName.SHA512) : ("sha-256", HashAlgorithmName.SHA256);
         using var hash = IncrementalHash.CreateHash(algorithm);
         using var chunk = MemoryPool<byte>.Shared.Rent(ChunkBytes);
-        request.EnableBuffering();
+        request.EnableBuffering(bufferThreshold: BufferBytesFor(request));
         request.Body.Position = 0;
         var length = 0L;
         try
@@ -41,6 +45,13 @@ internal static class BodyDigest
         if (digests.GetValueOrDefault(name)?.Bytes is not { } stated)
             return new(Code.SignatureInvalid, "A body needs a signed Content-Digest with sha-256 or sha-512.");
         return stated.AsSpan().SequenceEqual(hash.GetHashAndReset()) ? null : new(Code.SignatureInvalid, "The body does not match its Content-Digest.");
+    }
+
+    // The whole buffer is allocated up front and held until the response ends, which can take days for a peer stream.
+    private static int BufferBytesFor(HttpRequest request)
+    {
+        if (request.HttpContext.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: false }) return 0;
+        return (int)Math.Min(request.ContentLength ?? BufferBytesMax, BufferBytesMax);
     }
 
     private static Refusal TooLarge(int bytesMax) => new(Code.InvalidFrame, $"The body of a signed request has at most {bytesMax} bytes.");
