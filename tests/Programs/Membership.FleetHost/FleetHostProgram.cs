@@ -1,5 +1,6 @@
 using System.Security.Claims;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 using Membership.Client;
 using Membership.Replication;
 using Membership.Web;
@@ -19,6 +20,7 @@ internal static class FleetHostProgram
         builder.Logging.AddFilter("Microsoft", LogLevel.Warning).AddSimpleConsole(console => console.SingleLine = true);
         builder.Services.AddSingleton<TimeProvider>(new OffsetClock { Offset = builder.Configuration.GetValue<TimeSpan>("ClockOffset") });
         builder.Services.AddMembership(builder.Configuration);
+        builder.Services.ConfigureHttpJsonOptions(json => json.SerializerOptions.TypeInfoResolverChain.Add(HostJson.Default));
         builder.Services.AddAuthorization().AddAuthentication().AddNodeSignatures(_ => { });
         if (builder.Configuration.GetValue<bool>("LimitsConnections"))
             builder.WebHost.ConfigureKestrel(kestrel => kestrel.ConfigureEndpointDefaults(listen => listen.UseMembershipLimits()));
@@ -70,6 +72,12 @@ internal static class FleetHostProgram
         return TypedResults.NoContent();
     }
 }
+
+/// <summary>The JSON types of the routes, for Native AOT.</summary>
+[JsonSerializable(typeof(HostUsage))]
+[JsonSerializable(typeof(NodeId))]
+[JsonSerializable(typeof(ProblemDetails))]
+internal sealed partial class HostJson : JsonSerializerContext;
 
 /// <summary>A wall clock that is ahead of the system's.</summary>
 internal sealed class OffsetClock : TimeProvider

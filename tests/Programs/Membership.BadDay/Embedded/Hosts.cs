@@ -143,7 +143,7 @@ internal sealed class Hosts : IAsyncDisposable
     {
         List<string> command =
         [
-            ChildProcess.Built("Membership.FleetHost"), $"--Urls=http://{host.Http}", $"--ClockOffset={Clock.Offset + clockError}",
+            _settings.Host, $"--Urls=http://{host.Http}", $"--ClockOffset={Clock.Offset + clockError}",
             $"--Membership:ClusterId={Cluster}", $"--Membership:ReplicaId={host.Id}", $"--Membership:Bootstrap={bootstrap}",
             $"--Membership:DataFolder={Path.Combine(_folder, host.Id)}", $"--LimitsConnections={IsForStorms}",
             $"--Membership:ElectionTimeoutMinMs={_settings.ElectionMs}", $"--Membership:ElectionTimeoutMaxMs={2 * _settings.ElectionMs}",

@@ -8,6 +8,9 @@ internal sealed record SoakSettings
     /// <summary>The machines in the fleet; 0 runs only the storms.</summary>
     public int Nodes { get; set; } = 100_000;
 
+    /// <summary>The path of the hosts' executable, such as a Native AOT build.</summary>
+    public string Host { get; set; } = ChildProcess.Built("Membership.FleetHost");
+
     public long ContainerMiB { get; set; } = 512;
 
     public int LeaseSeconds { get; set; } = 300;
