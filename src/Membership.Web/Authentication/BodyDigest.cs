@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Security.Cryptography;
 using Membership.Client;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Http.Features;
 
 namespace Membership.Web.Authentication;
 
@@ -23,7 +22,8 @@ internal static class BodyDigest
         var (name, algorithm) = digests.ContainsKey("sha-512") ? ("sha-512", HashAlgorithmName.SHA512) : ("sha-256", HashAlgorithmName.SHA256);
         using var hash = IncrementalHash.CreateHash(algorithm);
         using var chunk = MemoryPool<byte>.Shared.Rent(ChunkBytes);
-        request.EnableBuffering(bufferThreshold: BufferBytesFor(request));
+        var ownsBuffer = !request.Body.CanSeek;
+        request.EnableBuffering(bufferThreshold: BufferBytesMax);
         request.Body.Position = 0;
         var length = 0L;
         try
@@ -41,17 +41,20 @@ internal static class BodyDigest
 
         request.Body.Position = 0;
         if (length > bytesMax) return TooLarge(bytesMax);
+        if (ownsBuffer && length <= BufferBytesMax) await ShrinkBufferAsync(request, length);
         if (length == 0 && !request.Headers.ContainsKey(SignatureBase.DigestHeader)) return null;
         if (digests.GetValueOrDefault(name)?.Bytes is not { } stated)
             return new(Code.SignatureInvalid, "A body needs a signed Content-Digest with sha-256 or sha-512.");
         return stated.AsSpan().SequenceEqual(hash.GetHashAndReset()) ? null : new(Code.SignatureInvalid, "The body does not match its Content-Digest.");
     }
 
-    // The whole buffer is allocated up front and held until the response ends, which can take days for a peer stream.
-    private static int BufferBytesFor(HttpRequest request)
+    // Otherwise the request holds the whole pooled buffer until its response ends, which can take days for a peer stream.
+    private static async Task ShrinkBufferAsync(HttpRequest request, long length)
     {
-        if (request.HttpContext.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: false }) return 0;
-        return (int)Math.Min(request.ContentLength ?? BufferBytesMax, BufferBytesMax);
+        await using var pooled = request.Body;
+        var body = new byte[length];
+        await pooled.ReadExactlyAsync(body);
+        request.Body = new MemoryStream(body, writable: false);
     }
 
     private static Refusal TooLarge(int bytesMax) => new(Code.InvalidFrame, $"The body of a signed request has at most {bytesMax} bytes.");
