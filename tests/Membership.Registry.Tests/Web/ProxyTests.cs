@@ -38,6 +38,14 @@ public sealed class ProxyTests
 
     [Trait("Category", "Slow")]
     [FactNeeding("nginx", Needs.SecondLoopback)]
+    public Task Nginx_keeps_using_hosts_that_have_dropped_a_connection() => DropConnectionsAsync("nginx");
+
+    [Trait("Category", "Slow")]
+    [FactNeeding(Needs.Caddy, Needs.SecondLoopback)]
+    public Task Caddy_keeps_using_hosts_that_have_dropped_a_connection() => DropConnectionsAsync("caddy");
+
+    [Trait("Category", "Slow")]
+    [FactNeeding("nginx", Needs.SecondLoopback)]
     public Task Nginx_forwards_a_request_of_the_maximum_size() => UploadAsync("nginx", RequestBytesMax);
 
     [Trait("Category", "Slow")]
@@ -74,6 +82,22 @@ public sealed class ProxyTests
         }
     }
 
+    // In a reconnect storm, all hosts drop some connections at the same time.
+    private static async Task DropConnectionsAsync(string proxy)
+    {
+        await using var cluster = await MembershipTestCluster.StartAsync(1);
+        await using var hosts = new ProxiedHosts();
+        await hosts.StartAsync(proxy, cluster, web => web.MapPost("/drop", (HttpContext context) => context.Abort()));
+        using var client = hosts.Connect();
+        for (var i = 0; i < 4; i++)
+        {
+            using var dropped = await client.PostAsync("drop", content: null);
+            Assert.Equal(HttpStatusCode.BadGateway, dropped.StatusCode);
+        }
+
+        Assert.NotEqual(await client.GetStringAsync("host"), await client.GetStringAsync("host"));
+    }
+
     private static async Task LoseHostAsync(string proxy)
     {
         await using var cluster = await MembershipTestCluster.StartAsync(1);
@@ -86,9 +110,7 @@ public sealed class ProxyTests
         await hosts.StopSecondAsync();
         await ChangeAsync();
 
-        // nginx avoids the host for some seconds after its refusal.
         hosts.SilenceSecond();
-        await Task.Delay(TimeSpan.FromSeconds(proxy == "nginx" ? 4 : 0));
         await ChangeAsync();
 
         // A proxy has more ways to fail with a body than without one.
