@@ -9,7 +9,8 @@ public static class ManualProxy
     /// <param name="folder">Has the certificates that the block names, and receives the files of the proxy.</param>
     /// <param name="place">Replaces names and addresses in the block.</param>
     /// <param name="address">The address at which the proxy listens.</param>
-    public static ChildProcess Start(string program, string page, string folder, Func<string, string> place, string address)
+    /// <param name="launcher">A command that runs the proxy, such as <c>setsid</c>.</param>
+    public static ChildProcess Start(string program, string page, string folder, Func<string, string> place, string address, params string[] launcher)
     {
         var isNginx = program == "nginx";
         var block = File.ReadAllText(page).ReplaceLineEndings("\n").Split(isNginx ? "```nginx\n" : "```caddyfile\n")[1].Split("```")[0];
@@ -18,7 +19,7 @@ public static class ManualProxy
         File.WriteAllText(file, isNginx ? AroundNginx(block, address) : $"{{\nadmin off\nauto_https off\ndefault_bind {address}\n}}\n{block}");
         string[] command = isNginx ? [program, "-e", "stderr", "-p", folder, "-c", file] : [program, "run", "--config", file];
         var folders = new Dictionary<string, string> { ["XDG_DATA_HOME"] = folder, ["XDG_CONFIG_HOME"] = folder };
-        return ChildProcess.Start(command, folders, Path.Combine(folder, "proxy.log"));
+        return ChildProcess.Start([.. launcher, .. command], folders, Path.Combine(folder, "proxy.log"));
     }
 
     private static string AroundNginx(string block, string address) => $$"""

@@ -15,8 +15,9 @@ internal sealed class FleetProxy : IAsyncDisposable
     private readonly IPEndPoint _listener = LoopbackPorts.Take(1)[0];
     private readonly ChildProcess _process;
 
+    // Like each host, the proxy gets its own session, and with it its own share of the CPUs. A starved proxy would keep a storm from reaching the hosts.
     public FleetProxy(string program, Hosts hosts, string folder) =>
-        _process = ManualProxy.Start(program, Page, folder, block => Place(block, hosts), $"{_listener.Address}");
+        _process = ManualProxy.Start(program, Page, folder, block => Place(block, hosts), $"{_listener.Address}", launcher: "setsid");
 
     public Uri Address => new($"http://{_listener}/vpn/");
 
