@@ -14,6 +14,7 @@ internal sealed class SoakReport(SoakSettings settings, Hosts hosts) : IDisposab
     private readonly ConcurrentDictionary<string, int> _failures = [];
     private readonly ConcurrentQueue<double> _latencies = [];
     private readonly ConcurrentQueue<HostUsage> _samples = [];
+    private readonly ConcurrentQueue<TimeSpan> _renewalGaps = [];
     private int _attempts;
 
     public bool HasFailed { get; private set; }
@@ -46,6 +47,9 @@ internal sealed class SoakReport(SoakSettings settings, Hosts hosts) : IDisposab
         return response;
     }
 
+    /// <summary>Records the time between two successful renewals of a machine. The longest one shows how close a phase came to losing a node.</summary>
+    public void RecordRenewalGap(TimeSpan gap) => _renewalGaps.Enqueue(gap);
+
     /// <summary>Returns how often the current phase has retried such a request after this error.</summary>
     public int CountRetries(string what, string error) => _retries.GetValueOrDefault($"{what}: {error}");
 
@@ -73,6 +77,8 @@ internal sealed class SoakReport(SoakSettings settings, Hosts hosts) : IDisposab
             + $"max {latencies[^1],5:0} ms, {usage.AllocatedPerRequest >> 10,4} KiB each; peaks: resident {usage.ResidentMiB} MiB, "
             + $"state {Peak(sample => sample.StatePercent)} %, deduplication {Peak(sample => sample.DeduplicationPercent)} %; "
             + $"all hosts: CPU {Growth(sample => sample.CpuMs) / 1000} s, GC pauses {Growth(sample => sample.GcPauseMs) / 1000} s, elections {elections}");
+        if (!_renewalGaps.IsEmpty) Console.WriteLine($"  at most {_renewalGaps.Max().TotalSeconds:0.0} s between two renewals of a machine");
+        _renewalGaps.Clear();
         foreach (var (error, count) in _retries) Console.WriteLine($"  retried {count} times: {error}");
         _retries.Clear();
         PrintFailures();

@@ -14,6 +14,7 @@ internal sealed class StormMachine(int number, string joinKey, SoakSettings sett
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(8);
 
     private bool _isLost;
+    private long? _confirmedAt;
 
     /// <summary>The <see cref="Stopwatch"/> timestamp of the latest successful enrolment.</summary>
     public long EnrolledAt { get; private set; }
@@ -54,19 +55,27 @@ internal sealed class StormMachine(int number, string joinKey, SoakSettings sett
         RetryAsync("endpoint", () => WithKeyAsync(key => balancer.PostAsync("endpoint", Source, () => endpoint, key)), stop);
 
     /// <summary>Keeps the lease and the peer stream of a machine that has joined.</summary>
-    public Task RunAsync(TimeSpan renewalInterval, CancellationToken stop) => Task.WhenAll(
-        RepeatAsync(() => RenewUntilDoneAsync(stop), renewalInterval, stop),
-        RepeatAsync(() => RetryAsync("stream", () => WithKeyAsync(key => FollowAsync(key, stop)), stop), FirstPause, stop));
-
-    public async Task<Response> RenewAsync()
+    public async Task RunAsync(TimeSpan renewalInterval, CancellationToken stop)
     {
-        var sentAt = Stopwatch.GetTimestamp();
-        var response = await WithKeyAsync(key => balancer.PostAsync("signed", Source, signer: key));
-        if (response.Error is null) RenewedAt = sentAt;
-        return response;
+        using var key = Agents.KeyOf(number);
+        await Task.WhenAll(
+            RepeatAsync(() => RetryAsync("renewal", () => RenewAsync(key), stop), renewalInterval, stop),
+            RepeatAsync(() => RetryAsync("stream", () => FollowAsync(key, stop), stop), FirstPause, stop));
     }
 
+    public Task<Response> RenewAsync() => WithKeyAsync(RenewAsync);
+
     public Task RenewUntilDoneAsync(CancellationToken stop) => RetryAsync("renewal", RenewAsync, stop);
+
+    private async Task<Response> RenewAsync(NodeKey key)
+    {
+        var sentAt = Stopwatch.GetTimestamp();
+        var response = await balancer.PostAsync("signed", Source, signer: key);
+        if (response.Error is not null) return response;
+        if (_confirmedAt is { } previous) report.RecordRenewalGap(Stopwatch.GetElapsedTime(previous));
+        (RenewedAt, _confirmedAt) = (sentAt, Stopwatch.GetTimestamp());
+        return response;
+    }
 
     private async Task BootOverHttpAsync(CancellationToken stop)
     {
