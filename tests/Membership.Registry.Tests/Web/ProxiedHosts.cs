@@ -29,6 +29,8 @@ internal sealed class ProxiedHosts : IAsyncDisposable
 
     public Uri Address => new($"https://localhost:{_ports[0]}/vpn/");
 
+    public string ProxyLog => _proxy!.Log;
+
     public async Task StartAsync(string proxy, MembershipTestCluster cluster, Action<WebApplication>? map = null)
     {
         await File.WriteAllTextAsync(_folder["chain.pem"], $"{_chain.Leaf}\n{_chain.Intermediate}\n");
