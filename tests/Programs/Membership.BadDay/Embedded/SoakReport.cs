@@ -72,9 +72,10 @@ internal sealed class SoakReport(SoakSettings settings, Hosts hosts) : IDisposab
         var elections = Peak(sample => sample.Term) - before.Max(sample => sample.Term);
         var usage = new PhaseUsage(Peak(sample => sample.Resident) >> 20, Growth(sample => sample.Allocated) / requests, elections);
         if (usage.ResidentMiB > settings.ContainerMiB) Fail("a host outgrew its container");
+        var times = _latencies.IsEmpty ? "" : $"p99 {latencies[latencies.Length * 99 / 100],5:0} ms, max {latencies[^1],5:0} ms, ";
         Console.WriteLine(
-            $"{name,-18} {clock.Elapsed.TotalSeconds,4:0} s {requests,7} requests, p99 {latencies[latencies.Length * 99 / 100],5:0} ms, "
-            + $"max {latencies[^1],5:0} ms, {usage.AllocatedPerRequest >> 10,4} KiB each; peaks: resident {usage.ResidentMiB} MiB, "
+            $"{name,-18} {clock.Elapsed.TotalSeconds,4:0} s {requests,7} requests, {times}"
+            + $"{usage.AllocatedPerRequest >> 10,4} KiB each; peaks: resident {usage.ResidentMiB} MiB, "
             + $"state {Peak(sample => sample.StatePercent)} %, deduplication {Peak(sample => sample.DeduplicationPercent)} %; "
             + $"all hosts: CPU {Growth(sample => sample.CpuMs) / 1000} s, GC pauses {Growth(sample => sample.GcPauseMs) / 1000} s, elections {elections}");
         if (!_renewalGaps.IsEmpty) Console.WriteLine($"  at most {_renewalGaps.Max().TotalSeconds:0.0} s between two renewals of a machine");
