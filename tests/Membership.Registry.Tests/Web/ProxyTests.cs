@@ -17,6 +17,8 @@ public sealed class ProxyTests
 
     private const int RequestBytesMax = 4 << 20;
 
+    private const string NginxTimeout = "upstream timed out";
+
     // The longest wait of a watch is 30 s.
     private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(35);
 
@@ -50,7 +52,7 @@ public sealed class ProxyTests
         for (var i = 0; i < Requests; i++) await client.GetStringAsync("host");
 
         // Plain round robin would try the unreachable host for at least half of the requests.
-        Assert.InRange(hosts.ProxyLog.AsSpan().Count("upstream timed out"), 1, Requests / 4);
+        Assert.InRange(hosts.ProxyLog.AsSpan().Count(NginxTimeout), 1, Requests / 4);
     }
 
     [Trait("Category", "Slow")]
@@ -128,19 +130,22 @@ public sealed class ProxyTests
         await hosts.StopSecondAsync();
         await ChangeAsync();
 
-        // nginx avoids the host for some seconds after its refusal.
         hosts.SilenceSecond();
-        await Task.Delay(TimeSpan.FromSeconds(proxy == "nginx" ? 4 : 0));
         await ChangeAsync();
 
+        // nginx skips the stopped host for a few seconds, so keep writing until a request has run into the connect timeout.
+        if (proxy == "nginx") await Wait.ForAsync(ChangeAsync, log => log.Contains(NginxTimeout, StringComparison.Ordinal), "a connect timeout");
+
         // A proxy has more ways to fail with a body than without one.
-        async Task ChangeAsync()
+        async Task<string> ChangeAsync()
         {
             for (var i = 0; i < 4; i++)
             {
                 using var answer = await signed.PutAsJsonAsync("echo", i);
                 Assert.StartsWith($"1 {i} https", await answer.EnsureSuccessStatusCode().Content.ReadAsStringAsync(), StringComparison.Ordinal);
             }
+
+            return hosts.ProxyLog;
         }
     }
 
