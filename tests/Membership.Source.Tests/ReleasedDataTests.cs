@@ -30,6 +30,8 @@ public sealed class ReleasedDataTests
         ["0.9.0/folders.tar.br"] = "744e69cbcd63c212b0887ea8aebe062af083b819c9d5866598ce38fe31defbb0",
         ["1.0.0-rc.1/folders.tar.br"] = "63fcbe75b2fd01545f4645cd934ef05f271d50d77ddda3e5e25056b80f779a6d",
         ["1.0.0-rc.1/peer-calls.txt"] = "f6294881ed509a18490581522aaaa6328b5b0a804286ef05387ea8eb05b619f4",
+        ["1.0.0/folders.tar.br"] = "84c49dcd11e11530a9f812738144af844e589be4a267001a6164fac4d8e621d8",
+        ["1.0.0/peer-calls.txt"] = "42ab985d957ffb49dcf4cd013bf0b94ba4cf3492a1dc0293cde0d31278c559f6",
     };
 
     [Fact]

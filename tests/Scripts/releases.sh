@@ -2,7 +2,7 @@
 # The releases from which clusters are upgraded. A script reads this file in the root of the checkout.
 
 # The oldest comes first. The first two have no way back after an upgrade.
-releases=(b35f737 7e156d51 b8f5f488 4ee4b205 c87a7b54 d038c747 a245ee0a ee9bbd3a 6a315dcf a764cb65)
+releases=(b35f737 7e156d51 b8f5f488 4ee4b205 c87a7b54 d038c747 a245ee0a ee9bbd3a 6a315dcf a764cb65 9a749cfe)
 
 program_of() { echo "$PWD/artifacts/releases/$1/program/RegistryReplica"; }
 
