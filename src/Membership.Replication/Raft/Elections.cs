@@ -32,6 +32,7 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
 
     private volatile Rest? _afterLeading;
     private volatile Rest? _afterGivingWay;
+    private volatile bool _canElectAnother;
 
     // Only the loop uses these fields.
     private Attempt? _attempt;
@@ -42,7 +43,8 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
         get
         {
             if ((_afterLeading ?? _afterGivingWay) is not { } rest) return TimeSpan.Zero;
-            var timeout = Shorter(rest.Timeout, cluster.LongestTimeout) + (TimeoutSpread * rest.ExpectedFor);
+            var forOthers = _canElectAnother ? TimeoutSpread * rest.ExpectedFor : TimeSpan.Zero;
+            var timeout = Shorter(rest.Timeout, cluster.LongestTimeout) + forOthers;
             return double.Max(0, 1 - cluster.Clock.GetElapsedTime(rest.Since) / (RestTimeouts * timeout)) * DeferredTimeouts * timeout;
         }
     }
@@ -60,14 +62,19 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
     /// Extends the delay of a former leader while other voters still name it as their leader. Their timeouts may be much longer than its own, and it would
     /// otherwise be asking for their votes as soon as they may grant them.
     /// </summary>
+    /// <remarks>
+    /// Each poll adds at most one timeout. A voter that wakes up from a pause briefly names its old leader, which says nothing about its timeout.
+    /// </remarks>
     /// <param name="answers">The latest answers of the other voters.</param>
     public void OnPolled(List<PeerAnswer> answers)
     {
-        var canElectAnother = answers.Count > cluster.Members.Count / 2;
-        if (_afterLeading is not { } rest || !canElectAnother) return;
-        var expecting = answers.Where(answer => answer.Status.Leader == options.ReplicaId);
-        var expectedFor = expecting.Select(answer => cluster.Clock.GetElapsedTime(rest.Since, answer.ArrivedAt)).DefaultIfEmpty().Max();
-        if (expectedFor > rest.ExpectedFor) Interlocked.CompareExchange(ref _afterLeading, rest with { ExpectedFor = expectedFor }, rest);
+        if (_afterLeading is not { } rest) return;
+        var voting = answers.FindAll(answer => answer.Status is { IsVoter: true, Fault: null, IsDiskPaused: false });
+        _canElectAnother = voting.Count > cluster.Members.Count / 2;
+        var expecting = voting.Where(answer => answer.Status.Leader == options.ReplicaId);
+        var expectedAt = expecting.Select(answer => answer.ArrivedAt).Append(rest.ExpectedAt).Max();
+        var added = Shorter(cluster.Clock.GetElapsedTime(rest.ExpectedAt, expectedAt), rest.Timeout);
+        Interlocked.CompareExchange(ref _afterLeading, rest with { ExpectedAt = expectedAt, ExpectedFor = rest.ExpectedFor + added }, rest);
     }
 
     /// <summary>Handles events until the token is cancelled.</summary>
@@ -216,8 +223,14 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
 
     /// <param name="Since">The timestamp at which the leadership ended.</param>
     /// <param name="Timeout">The longest timeout at that time. The delay shrinks with the timeouts, but does not grow with them.</param>
-    /// <param name="ExpectedFor">For how long after that time another voter still named this replica as its leader.</param>
-    private sealed record Rest(long Since, TimeSpan Timeout, TimeSpan ExpectedFor = default);
+    private sealed record Rest(long Since, TimeSpan Timeout)
+    {
+        /// <summary>For how long another voter was seen to still name this replica as its leader.</summary>
+        public TimeSpan ExpectedFor { get; init; }
+
+        /// <summary>The timestamp up to which <see cref="ExpectedFor"/> has been counted.</summary>
+        public long ExpectedAt { get; init; } = Since;
+    }
 
     private abstract record Event;
 

@@ -120,8 +120,9 @@ internal sealed class Simulation
 
         await ConvergeAsync();
         _limit = _cluster.Time.Now + LastingMax;
-        await progress.CheckLastingAsync();
+        var wiped = await progress.CheckLastingAsync();
         _limit = _cluster.Time.Now + RecoveryMax;
+        if (wiped is not null) await _operator.RejoinAsync(wiped);
         await ConvergeAsync();
         FinalRules.Check(_cluster.InUse, _users);
     }

@@ -41,6 +41,9 @@ internal sealed class LastingFaults
     /// <summary>The voters with a slow link or processor. They may serve, but slowly.</summary>
     public HashSet<Machine> Slowed { get; } = [];
 
+    /// <summary>The voter that has lost its folder, which only the operator can repair; null for none.</summary>
+    public Machine? Wiped { get; private set; }
+
     private LinkFaults Links => _cluster.Network.Links;
 
     /// <summary>Returns when the core is healthy and connected for good.</summary>
@@ -60,6 +63,12 @@ internal sealed class LastingFaults
         if (_chance.OneIn(8))
         {
             await FreezeAndCutOffAsync();
+            return;
+        }
+
+        if (!SparesLeader && _chance.OneIn(4))
+        {
+            await PauseCoreAsync();
             return;
         }
 
@@ -94,7 +103,7 @@ internal sealed class LastingFaults
     [
         ("deaths", machine => machine.Crash()),
         ("freezes", machine => machine.Life!.Process.Pause()),
-        ("hanging disks", machine => Writes(machine).ForEach(writes => writes.Hangs = true)),
+        ("hanging disks", HangDisk),
         ("slow disks", machine => Slow(Writes(machine), _chance.Ms(100, 3_000))),
         ("stuck applying", machine => machine.Life!.Disk.Applying = _ended.Task),
         .. _cluster.Setting.HasPatientClients ? [("slow processors", SlowProcessor)] : Array.Empty<(string, Action<Machine>)>(),
@@ -163,6 +172,33 @@ internal sealed class LastingFaults
         await _cluster.WaitAsync(1_000, 2_500);
         Say($"{string.Join<Machine>(' ', _minority)} continue");
         foreach (var machine in _minority) machine.Life!.Process.Resume(_chance);
+    }
+
+    // The majority is lost for a long time. The paused voters wake up with short logs and their old idea of the leader.
+    private async Task PauseCoreAsync()
+    {
+        var paused = Core.OrderBy(machine => machine == _cluster.Leader).SkipLast(1).ToList();
+        _cluster.Trace.Count("long pauses in the core");
+        Say($"{string.Join(' ', paused)} are paused");
+        paused.ForEach(machine => machine.Life!.Process.Pause());
+        await _cluster.WaitAsync(0, 2_000);
+        foreach (var machine in _minority)
+        {
+            (string, Action<Machine>) responsive = Wiped is null && _chance.OneIn(2) ? ("emptied folders", Wipe) : ("hanging disks", HangDisk);
+            Afflict(machine, _chance.OneIn(3) ? AllKinds() : [responsive]);
+        }
+
+        await _cluster.WaitAsync(2_000, 20_000);
+        Say($"{string.Join(' ', paused)} continue");
+        paused.ForEach(machine => machine.Life!.Process.Resume(_chance));
+    }
+
+    private void HangDisk(Machine machine) => Writes(machine).ForEach(writes => writes.Hangs = true);
+
+    private void Wipe(Machine machine)
+    {
+        Wiped = machine;
+        machine.Install(_voters, bootstrap: false);
     }
 
     // Terms and logs of the core drift apart meanwhile. Afterwards, the core may have to elect a leader without any help.

@@ -37,6 +37,13 @@ internal sealed class Operator(SimulatedCluster cluster)
         while (!await TryAsync(change, run)) await cluster.WaitAsync(10, 200);
     }
 
+    /// <summary>Gives a voter that has lost its folder its vote back.</summary>
+    public async Task RejoinAsync(Machine machine)
+    {
+        await RemoveAsync(machine);
+        await AddAsync(machine);
+    }
+
     private async Task HandOverAsync(Machine successor)
     {
         if (await TryAsync($"hand over to {successor}", replica => replica.TransferLeadershipAsync(successor.Id))) cluster.Trace.Count("hand-overs");
@@ -67,8 +74,7 @@ internal sealed class Operator(SimulatedCluster cluster)
         cluster.Trace.Count("wiped replicas");
         machine.Install(_voters, bootstrap: cluster.Chance.OneIn(2));
         await cluster.WaitAsync(0, 2_000);
-        await RemoveAsync(machine);
-        await AddAsync(machine);
+        await RejoinAsync(machine);
     }
 
     private async Task AddAsync(Machine machine)

@@ -59,8 +59,9 @@ internal sealed class ProgressRules(SimulatedCluster cluster)
     public async Task CheckBriefAsync() => await new StabilityRules(cluster).CheckAsync(await WaitForLeaderAsync(), faults => faults.RunAsync());
 
     /// <summary>Causes lasting faults, and ends them when the core has served steadily.</summary>
+    /// <returns>The voter that has lost its folder; null for none.</returns>
     /// <exception cref="ViolationException">A rule is broken.</exception>
-    public async Task CheckLastingAsync()
+    public async Task<Machine?> CheckLastingAsync()
     {
         var leader = await WaitForLeaderAsync();
         var faults = new LastingFaults(cluster);
@@ -79,6 +80,7 @@ internal sealed class ProgressRules(SimulatedCluster cluster)
         faults.End();
         ended.SetResult();
         await probing;
+        return faults.Wiped;
 
         async Task ProbeAsync(TimeSpan pause)
         {

@@ -33,6 +33,9 @@ internal static class ProgressSchedules
         new("a leader stays when only its old connections are slow", ReplaceConnectionsAsync),
         new("a former leader lets the others stand first", DeferAsync),
         new("a former leader that alone can win does not wait longer because the timeouts grow", DeferAloneAsync),
+        new("a former leader's wait does not grow with a pause, beside a hung disk", stage => DeferAfterPauseAsync(stage, HangDisk)),
+        new("a former leader's wait does not grow with a pause, beside an emptied folder", stage => DeferAfterPauseAsync(stage, EmptyFolder)),
+        new("a former leader's wait does not grow with a pause, beside a firewalled voter", stage => DeferAfterPauseAsync(stage, CutRaftLinks)),
         new("the delay of a former leader shrinks with the timeouts", DeferAfterSlowDisksAsync),
         new("a reader that cannot call the leader reports it", BlockReaderAsync),
     ];
@@ -198,6 +201,27 @@ internal static class ProgressSchedules
         stage.Mend();
         await stage.UntilAsync(() => Leads(leader), "the former leader leads again", timeouts: 5);
     }
+
+    // The paused follower lacks entries, and briefly names its old leader when it wakes up.
+    private static async Task DeferAfterPauseAsync(Stage stage, Action<Stage, Machine> disable)
+    {
+        var (leader, followers) = await stage.FoundAsync(3);
+        followers[0].Life!.Process.Pause();
+        for (var i = 0; i < 3; i++) await stage.ChangeAsync(leader);
+        disable(stage, followers[1]);
+        _ = stage.ProposeAsync(leader, "pending");
+        await stage.UntilAsync(() => !Leads(leader), "the leader steps down");
+        await stage.Cluster.WaitAsync(15_000, 16_000);
+        followers[0].Life!.Process.Resume(stage.Cluster.Chance);
+        await stage.UntilAsync(() => Leads(leader), "the former leader leads again", ProgressRules.TimeoutsMax);
+        await stage.ServeAsync(leader, followers[0]);
+    }
+
+    private static void HangDisk(Stage stage, Machine machine) => machine.LogWrites.Hangs = machine.VoteWrites.Hangs = true;
+
+    private static void EmptyFolder(Stage stage, Machine machine) => machine.Install(stage.Voters, bootstrap: false);
+
+    private static void CutRaftLinks(Stage stage, Machine machine) => stage.Links.Isolate(machine.Id, Traffic.Raft);
 
     private static async Task DeferAfterSlowDisksAsync(Stage stage)
     {
