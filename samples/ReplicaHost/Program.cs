@@ -1,11 +1,14 @@
 // A web service with an embedded replica. ThreeNodeCluster runs three of them.
 // To start your own, copy this file into a "dotnet new web" project that references Membership.Web. src/docs/embed/production.md shows the settings.
+using System.Text.Json.Serialization;
 using Membership;
 using Membership.Client;
 using Membership.Replication;
+using Microsoft.AspNetCore.Mvc;
 
 var builder = WebApplication.CreateBuilder(args);
 builder.Services.AddMembership(builder.Configuration);
+builder.Services.ConfigureHttpJsonOptions(json => json.SerializerOptions.TypeInfoResolverChain.Add(AppJson.Default));
 await using var app = builder.Build();
 
 // Any host can write. The call returns once a majority of the replicas has the change on disk.
@@ -45,3 +48,10 @@ app.MapHealthChecks("/health/ready", new() { Predicate = check => !check.Name.St
     });
 
 return await app.RunReplicaAsync();
+
+// Native AOT can only serialize the types that are listed here.
+[JsonSerializable(typeof(NodeId))]
+[JsonSerializable(typeof(NetworkId))]
+[JsonSerializable(typeof(string))]
+[JsonSerializable(typeof(ProblemDetails))]
+internal sealed partial class AppJson : JsonSerializerContext;
