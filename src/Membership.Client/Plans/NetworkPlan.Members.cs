@@ -8,9 +8,6 @@ internal sealed partial class NetworkPlan
     // The members after the steps so far.
     private readonly Dictionary<NodeId, (Role Role, IReadOnlyList<string> Tags)> _members;
 
-    // The members of the registry that no condition covers yet. Only the first step of a member may have one, because a plan can take several transactions.
-    private readonly HashSet<NodeId> _unguarded;
-
     private readonly Dictionary<NodeId, MemberInfo> _held;
 
     // The described members, without those that have expired or are gone.
@@ -27,11 +24,25 @@ internal sealed partial class NetworkPlan
     // The present owner, when the described one has expired or is gone.
     private NodeId? _successor;
 
-    /// <summary>The members that the plan can do without. An owner is not among them, because its departure promotes another member.</summary>
-    public IEnumerable<NodeId> OptionalMembers =>
-        (_wanted.Members ?? []).Where(member => member.IsOptional).Select(member => member.Node).Except(new[] { _formerOwner, Owner }.OfType<NodeId>());
+    /// <summary>The listed members that the plan could do without. An owner is not among them, because its departure promotes another member.</summary>
+    public IEnumerable<MemberDescription> SkippableMembers
+    {
+        get
+        {
+            NodeId?[] owners = [_formerOwner, Owner];
+            return (_wanted.Members ?? []).Where(member => !owners.Contains(member.Node));
+        }
+    }
+
+    /// <summary>The listed members whose date has passed, and that the network no longer has.</summary>
+    public IEnumerable<PlanMember> ExpiredMembers =>
+        from member in SkippableMembers where _basis.HasExpired(member) && !_held.ContainsKey(member.Node) select new PlanMember(Name, member.Node);
 
     private NodeId? Owner => _members.Where(member => member.Value.Role == Role.Owner).Select(member => (NodeId?)member.Key).FirstOrDefault();
+
+    /// <summary>Returns the remark on a listed member that has expired or, without a date, whose node is not registered.</summary>
+    public static string SkipRemark(Expiry? expiredAt) =>
+        expiredAt is { } date ? $"is skipped, because it expired at {TextOf(date)}" : "is skipped, because it is not registered";
 
     private static string TextOf(Expiry expiry) =>
         expiry == Expiry.Never ? "never" : DateTimeOffset.FromUnixTimeSeconds(expiry.Seconds).ToString("u", CultureInfo.InvariantCulture);
@@ -61,8 +72,8 @@ internal sealed partial class NetworkPlan
         foreach (var member in described)
         {
             if (_basis.HasExpired(member) && _held.ContainsKey(member.Node)) removed.Add(member.Node);
-            else if (_basis.HasExpired(member)) Remark($"is skipped, because it expired at {TextOf(member.Expiry!.Value)}", member.Node);
-            else if (_basis.IsGone(member)) Remark(PlanDepartures.Remark, member.Node);
+            else if (_basis.HasExpired(member)) Remark(SkipRemark(member.Expiry), member.Node);
+            else if (_basis.IsGone(member)) Remark(SkipRemark(expiredAt: null), member.Node);
         }
 
         var named = described.Select(member => member.Node).ToHashSet();
@@ -178,17 +189,13 @@ internal sealed partial class NetworkPlan
         if (isMember) Note($"role: {(wasOwner ? Role.Owner : held.Role).ToText()} -> {role.ToText()}", node);
         else Note($"joins as {role.ToText()}", node, AccessEffect.Gains);
         if (isMember && role == Role.Member) Removes(all => all.OfMember(node, leaves: false));
-
-        // A node that has joined since the plan could have an end or another role.
-        if (!isMember && !Id.IsBackbone) _guards.Add(Condition.Absent(Scope.Of(Id, node)));
-
-        // An earlier part can have had the member's condition. If the member was kicked since, this step would readmit it.
-        if (_order is not null && _held.ContainsKey(node) && !_unguarded.Contains(node)) _guards.Add(Condition.Exists(Scope.Of(Id, node)));
         Guard(node);
         var first = Steps.Count;
         Add(isMember ? "role" : "node_id", (all, network) => all.SetMember(network, node, role), node, growth: isMember ? null : PlanLimits.BytesOf([]));
         _members[node] = (role, held.Tags ?? []);
-        if (!isMember) SetFirstTerms(member, first);
+        if (isMember) return;
+        Steps[first] = Steps[first] with { Joins = true };
+        SetFirstTerms(member, first);
     }
 
     // A plan in several transactions must not leave a new member without its expiry or its suspension.
@@ -227,8 +234,5 @@ internal sealed partial class NetworkPlan
         _members[node] = _members[node] with { Tags = tags };
     }
 
-    private void Guard(NodeId node)
-    {
-        if (_unguarded.Remove(node)) _guards.Add(Condition.UnchangedSince(_basis.Revision, Scope.Of(Id, node)));
-    }
+    private void Guard(NodeId node) => _guards.Add(node);
 }

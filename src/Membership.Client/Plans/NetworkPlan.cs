@@ -20,7 +20,7 @@ internal sealed partial class NetworkPlan
     private readonly NetworkDescription _wanted;
     private readonly PlanBasis _basis;
     private readonly NetworkInfo? _info;
-    private readonly List<Condition> _guards = [];
+    private readonly List<NodeId> _guards = [];
 
     // The changes that may remove further records, each with the words for these records.
     private readonly Dictionary<PlannedChange, Func<Belongings, IEnumerable<string>>> _losses = [];
@@ -45,11 +45,9 @@ internal sealed partial class NetworkPlan
         _now = held?.Settings ?? new(wanted.Name) { Enterprise = false, MaxMembers = 0, AllowedPorts = [], Description = "", ExprPolicy = "", Roles = [] };
         _members = held?.Members.ToDictionary(member => member.Address.Node, member => (member.Role, (IReadOnlyList<string>)member.Tags)) ?? [];
         _held = held?.Members.ToDictionary(member => member.Address.Node) ?? [];
-        _unguarded = [.. _members.Keys];
         _suspended = [.. _held.Keys.Where(node => _held[node].IsSuspended)];
         _listed = [.. (wanted.Members ?? []).Where(member => !basis.HasExpired(member) && !basis.IsGone(member))];
         _expiries = _held.Values.Where(member => member.OwnExpiresAt is not null).ToDictionary(member => member.Address.Node, member => Expiry.At(member.OwnExpiresAt!.Value));
-        if (held is not null) _guards.Add(Condition.UnchangedSince(basis.Revision, held.Id));
     }
 
     public string Name => _wanted.Name;
@@ -126,7 +124,7 @@ internal sealed partial class NetworkPlan
     {
         for (var done = 0; done < Steps.Count;)
         {
-            var count = new PlanBatch(_basis.StepsMax).Fill(Steps.Skip(done), Id);
+            var count = new PlanBatch(_basis).Fill(Steps.Skip(done), Id);
             yield return Steps.GetRange(done, count);
             done += count;
         }
@@ -274,7 +272,7 @@ internal sealed partial class NetworkPlan
         };
         var first = Steps.Count;
         var growth = PlanLimits.NetworkBytes + RecordBytes.Of(Name) + PlanLimits.BytesOf([]) + (_wanted.ExprPolicy?.Length ?? 0);
-        Steps.Add(new(new(Name, null, "name"), (all, _) => all.CreateNetwork(network), [], network.ExprPolicy?.Length ?? 0) { Growth = growth });
+        Steps.Add(new(new(Name, null, "name"), (all, _) => all.CreateNetwork(network), [network.Creator], network.ExprPolicy?.Length ?? 0) { Growth = growth });
         Changes.Insert(0, new(Name, null, AccessEffect.None, $"is created, join rule {TextOf(rule)}"));
         if (network.ExprPolicy is not null) Note("expression policy is set");
         Note("joins as owner", owner, AccessEffect.Gains);

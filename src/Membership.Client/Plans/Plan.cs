@@ -11,20 +11,20 @@ public sealed class Plan
     private readonly PlanBasis _basis;
     private readonly PlanDepartures _departures;
 
-    // Computes the id without some nodes.
-    private readonly Func<HashSet<NodeId>, string> _idWithout;
+    // Computes the id without some members.
+    private readonly Func<Func<PlanMember, bool>, string> _idWithout;
 
     // The networks that have steps, in the order in which they are applied.
     private IReadOnlyList<NetworkPlan> _networks;
 
-    internal Plan(IMembership membership, IReadOnlyList<NetworkPlan> networks, PlanBasis basis, Func<HashSet<NodeId>, string> idWithout)
+    internal Plan(IMembership membership, IReadOnlyList<NetworkPlan> networks, PlanBasis basis, Func<Func<PlanMember, bool>, string> idWithout)
     {
         _all = networks;
         _basis = basis;
         _departures = new(membership, networks);
         _idWithout = idWithout;
-        (_membership, _networks, Id) = (membership, [.. networks.Where(network => network.Steps.Count > 0)], idWithout([]));
-        IsAtomic = FillWhole(new(basis.StepsMax)) == Steps;
+        (_membership, _networks, Id) = (membership, [.. networks.Where(network => network.Steps.Count > 0)], idWithout(_ => false));
+        IsAtomic = FillWhole(new(basis)) == Steps;
     }
 
     /// <summary>
@@ -36,7 +36,7 @@ public sealed class Plan
     /// <summary>The id of the cluster; null when the registry does not report it.</summary>
     public string? Cluster { get; internal init; }
 
-    /// <summary>The differences that the plan removes, by network. If an optional member departs, a remark replaces its changes.</summary>
+    /// <summary>The differences that the plan removes, by network. If a member is skipped, a remark replaces its changes.</summary>
     public IReadOnlyList<PlannedChange> Changes { get; private set; } = [];
 
     /// <summary>The differences that stay, such as temporary members that the description lacks, and the side effects on tokens and join keys.</summary>
@@ -45,7 +45,7 @@ public sealed class Plan
     /// <summary>The number of networks that the plan deletes.</summary>
     public int DeletedNetworks => _networks.Count(network => network.IsDeletion);
 
-    /// <summary>The number of steps, including those of optional members that have departed since they were read.</summary>
+    /// <summary>The number of steps, including those of members that were skipped after they were read.</summary>
     public int Steps => _networks.Sum(network => network.Steps.Count);
 
     /// <summary>True when one transaction holds all steps with their conditions.</summary>
@@ -56,7 +56,7 @@ public sealed class Plan
 
     /// <summary>
     /// Makes all changes in one transaction, unless the settings of their networks or the affected members have changed since the plan. Optional members
-    /// that are no longer registered are skipped, except for owners.
+    /// that are no longer registered are skipped, and so are members that have expired at the date in the description. Owners are never skipped.
     /// </summary>
     /// <exception cref="InvalidOperationException">The plan is not <see cref="IsAtomic"/>.</exception>
     /// <exception cref="MembershipRequestException">The request failed. With <c>condition_failed</c>, make a new plan.</exception>
@@ -64,13 +64,13 @@ public sealed class Plan
     public async Task ApplyAsync(CancellationToken cancel = default)
     {
         if (!IsAtomic) throw new InvalidOperationException($"One transaction cannot hold the {Steps} steps: use {nameof(ApplyInPartsAsync)}.");
-        await SendAsync(FillWhole, _membership.RunTransactionAsync, cancel).ConfigureAwait(false);
+        await SendAsync(FillWhole, _membership.RunTransactionAsync, earlier: null, cancel).ConfigureAwait(false);
     }
 
     /// <summary>
     /// Makes the changes network by network, each in as few transactions as possible. After a failure, the earlier transactions stay in effect, and a new plan
     /// has the rest. Between the transactions, members keep the peers that they have both before and after the plan, unless <see cref="Remarks"/> says
-    /// otherwise. Optional members are skipped as in <see cref="ApplyAsync"/>.
+    /// otherwise. Each transaction checks for concurrent edits and skips members as <see cref="ApplyAsync"/> does.
     /// </summary>
     /// <param name="progress">Receives the name of each finished network.</param>
     /// <param name="cancel">Cancels the work.</param>
@@ -91,22 +91,32 @@ public sealed class Plan
         {
             var id = network.Id;
             var done = 0;
+            Dictionary<(string Network, NodeId? Node), ulong> earlier = [];
             while (done < network.Steps.Count)
             {
-                var part = await SendAsync(batch => batch.Fill(network.Steps.Skip(done), id), _membership.RunTransactionAsync, cancel).ConfigureAwait(false);
-                if (part.Result is { } result) id = part.Batch.IdOf(network.Name, result);
+                var rest = network.Steps.Skip(done);
+                var part = await SendAsync(batch => batch.Fill(rest, id), _membership.RunTransactionAsync, earlier, cancel).ConfigureAwait(false);
+                if (part.Outcome is { } outcome)
+                {
+                    id = part.Batch.IdOf(network.Name, outcome.Require());
+                    foreach (var guarded in part.Batch.Guarded) earlier[guarded] = outcome.Revision;
+                }
+
                 done += part.Steps;
                 yield return (network.Name, part.Steps, done == network.Steps.Count);
             }
         }
     }
 
-    /// <summary>Returns true when this plan differs from an earlier one at most in the optional members that have departed.</summary>
+    /// <summary>Returns true when this plan differs from an earlier one at most in members that have departed or expired.</summary>
     internal bool Matches(Plan earlier)
     {
         var missing = _departures.Optional.Where(member => _basis.Nodes.GetValueOrDefault(member.Node) == NodeStanding.Gone);
-        HashSet<NodeId> departed = [.. missing.Concat(_departures.Skipped).Select(member => member.Node)];
-        return _idWithout(departed) == earlier._idWithout(departed);
+        HashSet<NodeId> departed = [.. missing.Concat(_departures.Skipped.Except(_departures.Expired)).Select(member => member.Node)];
+        HashSet<PlanMember> expired = [.. _all.SelectMany(network => network.ExpiredMembers), .. _departures.Expired];
+        return _idWithout(IsOmitted) == earlier._idWithout(IsOmitted);
+
+        bool IsOmitted(PlanMember member) => departed.Contains(member.Node) || expired.Contains(member);
     }
 
     /// <summary>Checks all changes by dry runs, and lists their effects.</summary>
@@ -115,8 +125,8 @@ public sealed class Plan
         List<Event> events = [];
         foreach (var fill in IsAtomic ? [FillWhole] : PlanTrials.Of(_networks, _basis))
         {
-            var trial = await SendAsync(fill, _membership.DryRunAsync, cancel).ConfigureAwait(false);
-            if (trial.Result is not { } run) continue;
+            var trial = await SendAsync(fill, _membership.DryRunAsync, earlier: null, cancel).ConfigureAwait(false);
+            if (trial.Outcome?.Require() is not { } run) continue;
 
             // The preview needs none of the events that most members have.
             events.AddRange(OptionalReads.EventsOf(run).Where(one => one is not (MemberTagsChanged or NetworkJoined or NetworkLeft)));
@@ -139,26 +149,31 @@ public sealed class Plan
 
     private int FillWhole(PlanBatch batch) => _networks.Sum(network => batch.Fill(network.Steps, network.Id));
 
-    // Sends a transaction, and retries it without the optional members that have departed. The result is null when no step is left.
-    private async Task<(PlanBatch Batch, int Steps, T? Result)> SendAsync<T>(
-        Func<PlanBatch, int> fill, Func<Transaction, CancellationToken, Task<ClientOutcome<T>>> send, CancellationToken cancel)
-        where T : class
+    // Sends a transaction, and retries it without the members that have departed. The outcome is a success, or null when no step is left.
+    private async Task<(PlanBatch Batch, int Steps, ClientOutcome<T>? Outcome)> SendAsync<T>(
+        Func<PlanBatch, int> fill, Func<Transaction, CancellationToken, Task<ClientOutcome<T>>> send,
+        IReadOnlyDictionary<(string Network, NodeId? Node), ulong>? earlier, CancellationToken cancel)
     {
         for (var attempt = 1; ; attempt++)
         {
-            var batch = new PlanBatch(_basis.StepsMax, _departures.Skipped);
+            var batch = new PlanBatch(_basis, _departures.Skipped, earlier);
             var steps = fill(batch);
             if (batch.Transaction.Count == 0) return (batch, steps, null);
             var outcome = await send(batch.Transaction, cancel).ConfigureAwait(false);
             var retries = batch.FindRejected(outcome) is { } member && await _departures.TrySkipAsync(member, batch, attempt, cancel).ConfigureAwait(false);
-            if (!retries) return (batch, steps, batch.Require(outcome));
+            if (!retries)
+            {
+                batch.Require(outcome);
+                return (batch, steps, outcome);
+            }
+
             ShowSkipped();
         }
     }
 
     private void ShowSkipped()
     {
-        var skips = _departures.Skipped.Select(member => new PlanRemark(member.Network, member.Node, PlanDepartures.Remark));
+        var skips = _departures.Skipped.Select(_departures.RemarkOn);
         Changes = [.. Changes.Where(change => !IsSkipped(change.Network, change.Node))];
         Remarks = [.. Remarks.Where(remark => !IsSkipped(remark.Network, remark.Node)), .. skips];
 

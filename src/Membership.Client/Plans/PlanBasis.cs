@@ -32,7 +32,10 @@ internal sealed record PlanBasis(ulong Revision, DateTimeOffset Now, bool Prune)
     public int StepsMax { get; init; } = Limits.Production.TransactionStepsMax;
 
     /// <summary>Returns true when the description gives the member an expiry that has passed.</summary>
-    public bool HasExpired(MemberDescription member) => member.Expiry is { IsDate: true } expiry && expiry.Seconds <= Now.ToUnixTimeSeconds();
+    public static bool HasExpired(MemberDescription member, DateTimeOffset now) =>
+        member.Expiry is { IsDate: true } expiry && expiry.Seconds <= now.ToUnixTimeSeconds();
+
+    public bool HasExpired(MemberDescription member) => HasExpired(member, Now);
 
     /// <summary>Returns true for an optional member whose node is not registered.</summary>
     public bool IsGone(MemberDescription member) => member.IsOptional && Nodes.GetValueOrDefault(member.Node) == NodeStanding.Gone;

@@ -3,12 +3,15 @@ namespace Membership.Client;
 /// <summary>A step of a plan.</summary>
 /// <param name="Place">The field that causes the step.</param>
 /// <param name="Add">Adds the step to a transaction. It takes the network, and returns it or the network that it creates.</param>
-/// <param name="Guards">The conditions under which the plan of this step holds.</param>
+/// <param name="Guards">The members that the step writes. Nobody else may have changed them.</param>
 /// <param name="Bytes">An upper bound for the size of the step's documents in a request.</param>
-internal sealed record PlanStep(PlanPlace Place, Func<Transaction, NetworkRef, NetworkRef> Add, IReadOnlyList<Condition> Guards, int Bytes)
+internal sealed record PlanStep(PlanPlace Place, Func<Transaction, NetworkRef, NetworkRef> Add, IReadOnlyList<NodeId> Guards, int Bytes)
 {
     /// <summary>The member that the step changes; null for a step of the network itself.</summary>
     public NodeId? Node { get; init; } = Place.Member;
+
+    /// <summary>True when the step adds <see cref="Node"/> to the network.</summary>
+    public bool Joins { get; init; }
 
     /// <summary>True when the next step must be in the same transaction.</summary>
     public bool NeedsNext { get; init; }
@@ -20,10 +23,12 @@ internal sealed record PlanStep(PlanPlace Place, Func<Transaction, NetworkRef, N
 /// <summary>A node in one network of a plan.</summary>
 internal sealed record PlanMember(string Network, NodeId Node);
 
-/// <summary>As many steps of a plan as one transaction holds.</summary>
-/// <param name="stepsMax">A lower limit of steps than that of a transaction.</param>
+/// <summary>As many steps of a plan as one transaction holds, with conditions on their network's settings and on the members that they write.</summary>
+/// <param name="basis">The revision that the plan has read, and the limit of steps.</param>
 /// <param name="skipped">The members whose steps and conditions are left out.</param>
-internal sealed class PlanBatch(int stepsMax = int.MaxValue, IReadOnlySet<PlanMember>? skipped = null)
+/// <param name="earlier">The revision of the last part that guarded each member or, without a node, each network.</param>
+internal sealed class PlanBatch(
+    PlanBasis basis, IReadOnlySet<PlanMember>? skipped = null, IReadOnlyDictionary<(string Network, NodeId? Node), ulong>? earlier = null)
 {
     // The envelope of a request needs some room in the frame of 4 MiB, and so does each step.
     private const int BytesMax = 2_500_000;
@@ -34,6 +39,12 @@ internal sealed class PlanBatch(int stepsMax = int.MaxValue, IReadOnlySet<PlanMe
     private int _bytes;
 
     public Transaction Transaction { get; } = new();
+
+    /// <summary>The id of each network before the transaction; the default value for a network that it creates.</summary>
+    public Dictionary<string, NetworkId> Networks { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The members and networks that only this transaction has changed, once it has succeeded.</summary>
+    public HashSet<(string Network, NodeId? Node)> Guarded { get; } = [];
 
     /// <summary>The members that the transaction changes.</summary>
     public IEnumerable<PlanMember> Members => _steps.Select(step => MemberOf(step.Place.Network, step.Node)).OfType<PlanMember>().Distinct();
@@ -51,18 +62,14 @@ internal sealed class PlanBatch(int stepsMax = int.MaxValue, IReadOnlySet<PlanMe
             if (next.NeedsNext) continue;
             var name = next.Place.Network;
             var kept = unit.FindAll(step => !IsSkipped(name, step.Node));
-
-            // A skipped step can carry the condition on the network's settings, which the other steps still need.
-            var guards = unit.SelectMany(step => step.Guards).Where(guard => !IsSkipped(name, guard.Scope.Node)).ToList();
-            var conditions = _conditions.Count + guards.Count;
+            var members = kept.SelectMany(step => step.Guards).Select(node => (NodeId?)node);
+            var guards = members.Prepend(null).Distinct().Where(node => !Guarded.Contains((name, node))).ToList();
+            var conditions = _conditions.Count + (id.IsBackbone ? 0 : guards.Count);
             var bytes = _bytes + kept.Sum(step => step.Bytes);
-            if (Transaction.Count > 0 && (Transaction.Count + kept.Count > Math.Min(max, stepsMax) || conditions > max || bytes > BytesMax)) break;
-            foreach (var guard in guards)
-            {
-                Transaction.Require(guard);
-                _conditions.Add((name, guard.Scope.Node));
-            }
-
+            var stepsMax = Math.Min(max, basis.StepsMax);
+            if (Transaction.Count > 0 && (Transaction.Count + kept.Count > stepsMax || conditions > max || bytes > BytesMax)) break;
+            Networks[name] = id;
+            foreach (var node in guards) Guard(name, new(id, node), joins: kept.Exists(step => step.Joins && step.Node == node));
             foreach (var step in kept) _networks[name] = network = step.Add(Transaction, network);
             _steps.AddRange(kept);
             _bytes = bytes;
@@ -105,6 +112,16 @@ internal sealed class PlanBatch(int stepsMax = int.MaxValue, IReadOnlySet<PlanMe
         Code.NodeNotFound when place.Member is null => place with { Field = "members" },
         _ => place,
     };
+
+    // A node that has joined since the plan could have an expiry or another role. A network that this transaction creates needs no conditions.
+    private void Guard(string network, Scope scope, bool joins)
+    {
+        Guarded.Add((network, scope.Node));
+        if (scope.Network is { IsBackbone: true }) return;
+        var revision = earlier?.GetValueOrDefault((network, scope.Node), basis.Revision) ?? basis.Revision;
+        Transaction.Require(joins ? Condition.Absent(scope) : Condition.UnchangedSince(revision, scope));
+        _conditions.Add((network, scope.Node));
+    }
 
     private string ConflictOf(int condition) => _conditions[condition] switch
     {

@@ -7,13 +7,15 @@ using Membership.Testing;
 namespace Membership.Registry.Tests.Client;
 
 /// <summary>
-/// Each case builds a random network, exports it, changes it with individual commands, and rolls back by applying the export. Leased machines come and go at
-/// every stage of the rollback.
+/// Each case builds a random network, exports it, changes it with individual commands, and rolls back by applying the export. Leased machines renew, come and go,
+/// and guests expire, at every stage of the rollback.
 /// </summary>
 [Trait("Category", "Extended")]
 public sealed class ExportProperties : IAsyncLifetime
 {
     private static readonly NodeId[] Nodes = [.. Enumerable.Range(1, 5).Select(id => new NodeId((uint)id))];
+
+    private static readonly TimeSpan GuestInterval = TimeSpan.FromSeconds(10);
 
     private static readonly Gen<TagPair> Pairs = Gen.Elements("a", "b", "c", "*").ArrayOf(2).Select(sides => new TagPair(sides[0], sides[1]));
 
@@ -51,7 +53,8 @@ public sealed class ExportProperties : IAsyncLifetime
         from isRenamed in Gen.Elements(true, false)
         from isInterrupted in Gen.Elements(true, false)
         from leased in Gen.Elements(0, 2, 5)
-        select new Rollback(stepsMax, departed, isRenamed, isInterrupted, leased);
+        from guests in Gen.Elements(0, 0, 3)
+        select new Rollback(stepsMax, departed, isRenamed, isInterrupted, leased, guests);
 
     private MembershipTestCluster _cluster = null!;
 
@@ -77,6 +80,17 @@ public sealed class ExportProperties : IAsyncLifetime
             Rollbacks.Zip(Turnovers.ListOf(4)).ToArbitrary(),
             (earlier, later, run) => Task.Run(() => CheckAsync(earlier, later, run.Item1, run.Item2)).GetAwaiter().GetResult()));
 
+    [Fact]
+    public void A_rollback_in_parts_never_undoes_a_concurrent_edit() => Check.One(
+        Config.QuickThrowOnFailure.WithMaxTest(Seed.Cases ?? 100).WithReplay((ulong)Seed.Value, 0x9E3779B97F4A7C15).WithQuietOnSuccess(true),
+        Prop.ForAll(
+            Edits.ArrayOf(8).ToArbitrary(), Edits.ArrayOf(3).ToArbitrary(), Gen.Choose(1, 10).ToArbitrary(),
+            (later, concurrent, part) => Task.Run(() => CheckEditsAsync(later, concurrent, part)).GetAwaiter().GetResult()));
+
+    // Returns the settings and each member as one item.
+    private static Dictionary<string, string> ItemsOf(NetworkDescription network) =>
+        ContentOf(network, []).Select((text, at) => (at == 0 ? "settings" : text.Split(' ')[0], text)).ToDictionary();
+
     private static string[] ContentOf(NetworkDescription network, HashSet<NodeId> transient) =>
     [
         $"{network with { AllowedPorts = null, Roles = null, Members = null }} {string.Join(',', network.AllowedPorts!)} {string.Join(',', network.Roles!)}",
@@ -84,15 +98,63 @@ public sealed class ExportProperties : IAsyncLifetime
             .Select(member => $"{member.Node} {member.Role} {string.Join(',', member.Tags!)}"),
     ];
 
-    private async Task CheckAsync(Edit[] earlier, Edit[] later, Rollback rollback, IEnumerable<Turnover> turnovers)
+    private async Task<NetworkId> CreateAsync()
     {
         var id = (await Admin.CreateNetworkAsync(new() { Creator = Nodes[0], Name = "ops", Enterprise = true, JoinRule = JoinRule.Open })).Require().Network;
         foreach (var node in Nodes[1..]) (await Admin.JoinNetworkAsync(node, id)).Require();
+        return id;
+    }
+
+    private async Task DeleteAsync(NetworkId id)
+    {
+        (await Admin.DeleteNetworkAsync(id)).Require();
+        foreach (var node in Nodes) (await Admin.SetNodeSuspendedAsync(node, suspended: false)).Require();
+
+        // The replica drops the states that it has kept for the exports.
+        await _cluster.AdvanceAsync(TimeSpan.FromMinutes(10));
+    }
+
+    // The plan may finish or stop. Either way, whatever the concurrent edits have changed stays as they left it.
+    private async Task CheckEditsAsync(Edit[] later, Edit[] concurrent, int part)
+    {
+        var id = await CreateAsync();
+        await TagAllAsync(id, "a", "b");
+        var export = await Admin.ExportAsync();
+        await TagAllAsync(id, "x", "y");
+        await EditAsync(id, later);
+        await ResumeOwnerIfRequiredAsync(id, export);
+        List<(string Item, string? Text)> edited = [];
+        var registry = new PlanInterference(Admin);
+        registry.Before(PlanStage.Writing, part, async () =>
+        {
+            var before = await ReadItemsAsync();
+            await EditAsync(id, concurrent);
+            var after = await ReadItemsAsync();
+            var changed = before.Keys.Union(after.Keys).Where(item => before.GetValueOrDefault(item) != after.GetValueOrDefault(item));
+            edited.AddRange(changed.Select(item => (item, after.GetValueOrDefault(item))));
+        });
+        var plan = await MembershipPlans.MakePlanAsync(registry, export, prune: true, stepsMax: 1, default);
+
+        var error = await Record.ExceptionAsync(() => plan.ApplyInPartsAsync());
+
+        Assert.True(error is null or MembershipRequestException { Code: Code.ConditionFailed } or PlanException { Code: Code.Suspended }, $"{error}");
+        var final = await ReadItemsAsync();
+        Assert.All(edited, edit => Assert.Equal(edit.Text, final.GetValueOrDefault(edit.Item)));
+        await DeleteAsync(id);
+
+        async Task<Dictionary<string, string>> ReadItemsAsync() => ItemsOf((await Admin.ExportAsync())[0]);
+    }
+
+    private async Task CheckAsync(Edit[] earlier, Edit[] later, Rollback rollback, IEnumerable<Turnover> turnovers)
+    {
+        var id = await CreateAsync();
         if (rollback.IsRenamed) await TagAllAsync(id, "a", "b");
         await EditAsync(id, earlier);
         var departed = await JoinAsync(id, rollback.Departed);
         var key = (await Admin.CreateJoinKeyAsync(id, new() { Enrols = true, NodeLifetime = TimeSpan.FromDays(1), Tags = ["b"] })).Require().Key;
         var leased = await EnrolAsync(key, rollback.Leased);
+        var guests = await JoinAsync(id, rollback.Guests);
+        foreach (var (at, node) in guests.Index()) (await Admin.SetMemberExpiryAsync(id, node, GuestInterval * (at + 1))).Require();
         var export = await Admin.ExportAsync();
         var original = await ReadPeersAsync();
 
@@ -102,14 +164,15 @@ public sealed class ExportProperties : IAsyncLifetime
         exempt.UnionWith(departed);
         foreach (var node in departed) (await Admin.DeregisterNodeAsync(node)).Require();
         if (rollback.IsRenamed) await TagAllAsync(id, "x", "y");
-        foreach (var node in leased) (await Admin.SetMemberTagsAsync(id, node, ["y"])).Require();
+        foreach (var node in leased.Concat(guests)) (await Admin.SetMemberTagsAsync(id, node, ["y"])).Require();
         foreach (var node in leased.Skip(1).Take(1)) (await Admin.LeaveNetworkAsync(node, id)).Require();
         await EditAsync(id, later);
         if (departed.Count > 0) export = [await SkipAsync(export[0], departed, rollback)];
         await ResumeOwnerIfRequiredAsync(id, export);
         var changed = await ReadPeersAsync();
         var owner = await Admin.EnumerateNodesAsync(id).SingleAsync(member => member.Role == Role.Owner);
-        var (plan, transient) = await RollBackAsync(export, rollback, turnovers, new(leased.Where(node => node != owner.Node)), key);
+        ConcurrentQueue<NodeId> machines = new(leased.Where(node => node != owner.Node));
+        var (plan, transient) = await RollBackAsync(export, rollback, turnovers, machines, key, guests.Contains(owner.Node) ? [] : guests);
 
         exempt.UnionWith(transient);
         transient.UnionWith(departed);
@@ -117,22 +180,19 @@ public sealed class ExportProperties : IAsyncLifetime
         exempt.UnionWith(plan.Remarks.Where(remark => remark.Text.Contains("suspended", StringComparison.Ordinal)).Select(remark => remark.Node!.Value));
         Assert.Equal(original.Where(IsCompared), restored.Where(IsCompared));
         Assert.Equal(ContentOf(export[0], transient), ContentOf((await Admin.ExportAsync())[0], transient));
-        if (leased.Count == 0) Assert.Equal(new PeerChange(restored.Except(changed).Count(), changed.Except(restored).Count()), plan.Peers);
+        if (leased.Count + guests.Count == 0) Assert.Equal(new PeerChange(restored.Except(changed).Count(), changed.Except(restored).Count()), plan.Peers);
 
-        (await Admin.DeleteNetworkAsync(id)).Require();
-        foreach (var node in Nodes) (await Admin.SetNodeSuspendedAsync(node, suspended: false)).Require();
-
-        // The replica drops the states that it has kept for the exports.
-        await _cluster.AdvanceAsync(TimeSpan.FromMinutes(10));
+        await DeleteAsync(id);
 
         bool IsCompared((NodeId One, NodeId Other) pair) => !exempt.Contains(pair.One) && !exempt.Contains(pair.Other);
     }
 
     // Returns the first plan, and the machines that came or went.
     private async Task<(Plan, HashSet<NodeId>)> RollBackAsync(
-        IReadOnlyList<NetworkDescription> export, Rollback rollback, IEnumerable<Turnover> turnovers, ConcurrentQueue<NodeId> leased, string key)
+        IReadOnlyList<NetworkDescription> export, Rollback rollback, IEnumerable<Turnover> turnovers, ConcurrentQueue<NodeId> leased, string key,
+        List<NodeId> guests)
     {
-        ConcurrentBag<NodeId> transient = [];
+        ConcurrentBag<NodeId> transient = [.. guests];
         var registry = new PlanInterference(Admin);
         foreach (var turnover in turnovers)
         {
@@ -148,6 +208,13 @@ public sealed class ExportProperties : IAsyncLifetime
         // A machine arrives only in place of another, so that the exported member limit still holds.
         async Task TurnOverAsync(Turnover turnover)
         {
+            if (guests.Count > 0) await _cluster.AdvanceAsync(GuestInterval);
+            foreach (var machine in leased)
+            {
+                (await Admin.RenewNodeAsync(machine)).Require();
+                (await Admin.SetValueAsync(machine, "endpoints", $"{turnover}")).Require();
+            }
+
             if (!leased.TryDequeue(out var node)) return;
             (await Admin.DeregisterNodeAsync(node, allowReturn: true)).Require();
             transient.Add(node);
@@ -213,9 +280,9 @@ public sealed class ExportProperties : IAsyncLifetime
 
     private Task<List<(NodeId, NodeId)>> ReadPeersAsync() => PartRecorder.ReadPeersAsync(Admin, Nodes);
 
-    private sealed record Rollback(int StepsMax, int Departed, bool IsRenamed, bool IsInterrupted, int Leased);
+    private sealed record Rollback(int StepsMax, int Departed, bool IsRenamed, bool IsInterrupted, int Leased, int Guests);
 
-    // A leased machine departs before a request of this stage or, without a stage, before the plan.
+    // A guest expires and a leased machine departs before a request of this stage or, without a stage, before the plan.
     private sealed record Turnover(PlanStage? Stage, int Request, bool IsReplaced);
 
     private sealed record Edit(string Text, Func<Transaction, NetworkId, Transaction> Add)

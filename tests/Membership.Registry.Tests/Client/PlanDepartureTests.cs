@@ -3,7 +3,7 @@ using Membership.Testing;
 
 namespace Membership.Registry.Tests.Client;
 
-/// <summary>A plan skips the optional members that depart while it runs, and stops at every other conflict.</summary>
+/// <summary>A plan skips the optional members that depart and the guests that expire while it runs, and stops at every other conflict.</summary>
 public sealed class PlanDepartureTests : IAsyncLifetime
 {
     private const int OnePart = 1_000;
@@ -135,6 +135,58 @@ public sealed class PlanDepartureTests : IAsyncLifetime
         Assert.False((await Admin.GetMemberRoleAsync(Ops, Last)).IsDone);
     }
 
+    [Theory]
+    [InlineData(true, "settings of network ops")]
+    [InlineData(false, "member 40 of network ops")]
+    public async Task A_later_part_does_not_undo_an_edit(bool locksNetwork, string subject)
+    {
+        (await Admin.SetPeerRulesAsync(Ops, new(new TagPair("old", "old")))).Require();
+        _registry.Before(PlanStage.Writing, locksNetwork ? 1 : 3, () => locksNetwork
+            ? Admin.SetPeerRulesAsync(Ops, new())
+            : Admin.SetMemberTagsAsync(Ops, Last, ["blocked"]));
+
+        await AssertStopsAsync(subject, Network("new") with { PeerRules = new(new TagPair("new", "new")) }, stepsMax: 20);
+
+        Assert.Empty((await Admin.GetPeersAsync(new(Last))).Require());
+    }
+
+    [Theory]
+    [MemberData(nameof(Moments))]
+    public async Task Guests_that_expire_at_their_date_are_skipped(PlanStage stage, int stepsMax)
+    {
+        var date = _cluster.Time.GetUtcNow().AddMinutes(1);
+        (await Admin.LeaveNetworkAsync(Last, Ops)).Require();
+        (await Admin.SetMemberExpiryAsync(Ops, Nodes[^2], date)).Require();
+        _registry.Before(stage, 0, () => _cluster.AdvanceAsync(TimeSpan.FromMinutes(2)));
+
+        var plan = await ApplyAsync(WithGuests(date, Nodes[^2..]), stepsMax);
+
+        Assert.Equal(Nodes[..^2], await TaggedAsync("new"));
+        Assert.Equal(Nodes[^2..], plan.Remarks.Where(remark => remark.Text.Contains("it expired at", StringComparison.Ordinal)).Select(one => one.Node!.Value).Order());
+    }
+
+    [Fact]
+    public async Task A_member_that_outlives_its_date_stops_the_plan()
+    {
+        var wanted = WithGuests(_cluster.Time.GetUtcNow().AddMinutes(1), Last);
+        _registry.Before(PlanStage.Writing, 0, () => _cluster.AdvanceAsync(TimeSpan.FromMinutes(2)));
+        Assert.Equal(Code.ExpiryInvalid, (await Assert.ThrowsAsync<PlanException>(() => ApplyAsync(wanted, OnePart))).Code);
+    }
+
+    [Fact]
+    public async Task A_guest_may_expire_while_the_plan_is_reviewed()
+    {
+        var date = _cluster.Time.GetUtcNow().AddMinutes(1);
+        (await Admin.SetMemberExpiryAsync(Ops, Last, date)).Require();
+        var reviewed = await Admin.PlanAsync([WithGuests(date, Last)]);
+
+        await _cluster.AdvanceAsync(TimeSpan.FromMinutes(2));
+        Assert.True((await Admin.PlanAsync([WithGuests(date, Last)])).Matches(reviewed));
+
+        (await Admin.SetMemberAsync(Ops, Last, Role.Member)).Require();
+        Assert.False((await Admin.PlanAsync([WithGuests(date, Last)])).Matches(reviewed));
+    }
+
     // A dry run uses the replica's clock, so it sees a lease lapse before the log does. The machine may still renew it in time.
     [Theory]
     [InlineData(20)]
@@ -164,6 +216,11 @@ public sealed class PlanDepartureTests : IAsyncLifetime
         JoinRule = JoinRule.Invite,
         Enterprise = true,
         Members = [.. Nodes.Select(node => new MemberDescription(node, node == Owner ? Role.Owner : null, [tag]) { IsOptional = true })],
+    };
+
+    private static NetworkDescription WithGuests(DateTimeOffset date, params NodeId[] guests) => Network("new") with
+    {
+        Members = [.. Network("new").Members!.Select(member => guests.Contains(member.Node) ? member with { IsOptional = false, Expiry = date } : member)],
     };
 
     private async Task DeregisterAsync(params NodeId[] nodes) =>
