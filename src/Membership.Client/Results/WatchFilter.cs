@@ -19,7 +19,7 @@ public sealed record WatchFilter
     /// Only events with one of these actions, such as <c>network.joined</c>; empty for all actions except <c>request.recorded</c>.
     /// A <see cref="PresentState"/> ignores this filter.
     /// </summary>
-    public IReadOnlyList<string> Actions { get; init; } = [];
+    public IReadOnlyList<string> Actions { get; init => field = value ?? []; } = [];
 
     /// <summary>
     /// Whether a <see cref="PresentState"/> contains values: those of <see cref="Network"/> and its members, those of <see cref="Node"/>, or else all values,

@@ -15,7 +15,7 @@ public sealed record NewJoinKey
     public uint Uses { get; init; }
 
     /// <summary>The tags of the new members.</summary>
-    public IReadOnlyList<string> Tags { get; init; } = [];
+    public IReadOnlyList<string> Tags { get; init => field = value ?? []; } = [];
 
     /// <summary>The time after which each new membership expires; null for no expiry.</summary>
     public TimeSpan? MemberLifetime { get; init; }

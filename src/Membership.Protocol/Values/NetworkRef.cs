@@ -1,7 +1,9 @@
+using System.Text.Json.Serialization;
+
 namespace Membership.Client;
 
 /// <summary>A network in a transaction: an existing one, or one that an earlier step creates. A <see cref="NetworkId"/> converts to it.</summary>
-public readonly record struct NetworkRef
+public readonly record struct NetworkRef : IJsonOnDeserializing
 {
     internal NetworkId Id { get; private init; }
 
@@ -19,10 +21,13 @@ public readonly record struct NetworkRef
 
     /// <summary>Returns the id, or the step that creates the network.</summary>
     public override string ToString() => Step is { } step ? $"the network of step {step}" : Id.ToString();
+
+    /// <inheritdoc/>
+    void IJsonOnDeserializing.OnDeserializing() => throw new NotSupportedException("A NetworkRef cannot be read from JSON. Use a NetworkId.");
 }
 
 /// <summary>The scope of a value in a transaction. A <see cref="Scope"/>, a node and a network convert to it.</summary>
-public readonly record struct ScopeRef
+public readonly record struct ScopeRef : IJsonOnDeserializing
 {
     internal ScopeRef(NetworkRef? network, NodeId? node) => (Network, Node) = (network, node);
 
@@ -41,4 +46,7 @@ public readonly record struct ScopeRef
 
     /// <summary>Returns the scope of a network.</summary>
     public static implicit operator ScopeRef(NetworkRef network) => new(network, null);
+
+    /// <inheritdoc/>
+    void IJsonOnDeserializing.OnDeserializing() => throw new NotSupportedException("A ScopeRef cannot be read from JSON. Use a Scope.");
 }

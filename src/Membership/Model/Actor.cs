@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json.Serialization;
 
 namespace Membership;
 
@@ -26,7 +27,7 @@ public enum ActorKind : byte
 /// actor never holds a secret.
 /// </summary>
 /// <remarks>Source: reference/mutations.md.</remarks>
-public readonly record struct Actor
+public readonly record struct Actor : IJsonOnDeserializing
 {
     /// <summary>The length of a buffer for the text of <see cref="ToString"/>. The longest text is that of a public key.</summary>
     internal const int TextLengthMax = 64;
@@ -114,6 +115,9 @@ public readonly record struct Actor
         Span<char> text = stackalloc char[TextLengthMax];
         return new(text[..Format(text)]);
     }
+
+    /// <inheritdoc/>
+    void IJsonOnDeserializing.OnDeserializing() => throw new NotSupportedException("An actor cannot be read from JSON.");
 
     /// <summary>Writes the text of <see cref="ToString"/> without allocating.</summary>
     /// <param name="text">Receives the text, which is ASCII. The span must have at least <see cref="TextLengthMax"/> characters.</param>

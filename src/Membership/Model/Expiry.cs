@@ -1,10 +1,19 @@
+using System.ComponentModel;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
 namespace Membership;
 
 #pragma warning disable RS0030 // Callers pass a date, and this type reads no clock.
 
 /// <summary>The time at which a membership, a node or a join key expires. The default is <see cref="Never"/>.</summary>
-/// <remarks>Source: reference/time.md, expiry. A <see cref="TimeSpan"/> and a <see cref="DateTimeOffset"/> convert to an expiry.</remarks>
-public readonly record struct Expiry
+/// <remarks>
+/// Source: reference/time.md, expiry. A <see cref="TimeSpan"/> and a <see cref="DateTimeOffset"/> convert to an expiry. The setters exist for JSON and
+/// configuration, where a missing or misspelt field must not mean "never".
+/// </remarks>
+[JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
+[TypeConverter(typeof(TextTypeConverter.OfExpiry))]
+public readonly record struct Expiry : IJsonOnDeserialized
 {
     internal Expiry(long seconds, bool isDate) => (Seconds, IsDate) = (seconds, isDate && seconds != 0);
 
@@ -12,10 +21,12 @@ public readonly record struct Expiry
     public static Expiry Never => default;
 
     /// <summary>The seconds after the change, or the date in Unix seconds; 0 for no expiry.</summary>
-    public long Seconds { get; }
+    [JsonRequired]
+    [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
+    public long Seconds { get; init; }
 
     /// <summary>True when <see cref="Seconds"/> is a date.</summary>
-    public bool IsDate { get; }
+    public bool IsDate { get; init; }
 
     /// <summary>Returns an expiry at this time after the change. The time is rounded up to whole seconds.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The time is not positive.</exception>
@@ -38,6 +49,12 @@ public readonly record struct Expiry
 
     /// <inheritdoc cref="At"/>
     public static implicit operator Expiry(DateTimeOffset date) => At(date);
+
+    /// <inheritdoc/>
+    void IJsonOnDeserialized.OnDeserialized()
+    {
+        if (Seconds < 0 || (IsDate && Seconds == 0)) throw new JsonException("The seconds of an expiry must be positive, or 0 for no expiry.");
+    }
 
     /// <summary>Computes the time until the end in ms, or 0 for no end. Returns false for an end that has passed or is too far away.</summary>
     internal bool TryGetTimeLeft(long now, Limits limits, out long left)

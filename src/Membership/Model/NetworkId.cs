@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text.Json.Serialization;
@@ -7,6 +8,7 @@ namespace Membership;
 /// <summary>Identifies a network by a number from 1 to 65535. The default value, 0, is the backbone, which no mutation can change.</summary>
 /// <param name="Value">The number.</param>
 [JsonConverter(typeof(ValueJsonConverter))]
+[TypeConverter(typeof(TextTypeConverter.Of<NetworkId>))]
 public readonly record struct NetworkId(ushort Value) : IComparable<NetworkId>, ISpanParsable<NetworkId>
 {
     /// <summary>The backbone, network 0. Every registered node belongs to it.</summary>

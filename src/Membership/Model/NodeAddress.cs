@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text.Json.Serialization;
@@ -11,6 +12,7 @@ namespace Membership;
 /// <param name="Network">The network, 0 to 65535.</param>
 /// <param name="Node">The node.</param>
 [JsonConverter(typeof(ValueJsonConverter))]
+[TypeConverter(typeof(TextTypeConverter.Of<NodeAddress>))]
 public readonly record struct NodeAddress(NetworkId Network, NodeId Node) : ISpanParsable<NodeAddress>
 {
     private const int GroupsLength = 14;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text.Json.Serialization;
@@ -7,6 +8,7 @@ namespace Membership;
 /// <summary>Identifies a node. Ids start at 1, ascend and are never reused. The default value, 0, stands for no node.</summary>
 /// <param name="Value">The number.</param>
 [JsonConverter(typeof(ValueJsonConverter))]
+[TypeConverter(typeof(TextTypeConverter.Of<NodeId>))]
 public readonly record struct NodeId(uint Value) : IComparable<NodeId>, ISpanParsable<NodeId>
 {
     /// <summary>Node 0, which stands for no node.</summary>

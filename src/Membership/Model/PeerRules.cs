@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Text.Json.Serialization;
 
 namespace Membership;
 
 /// <summary>Makes the members with one tag peers of the members with another tag. The order of the two sides does not matter.</summary>
 [JsonConverter(typeof(ValueJsonConverter))]
+[TypeConverter(typeof(TextTypeConverter.OfPair))]
 public readonly record struct TagPair
 {
     /// <summary>The side that stands for every member.</summary>
@@ -40,6 +42,7 @@ public readonly record struct TagPair
 
 /// <summary>Determines which members of a network are peers: two members whose tags match one of the pairs. Two rules are equal when their pairs are.</summary>
 [JsonConverter(typeof(ValueJsonConverter))]
+[TypeConverter(typeof(TextTypeConverter.OfRules))]
 public sealed class PeerRules : IEquatable<PeerRules>
 {
     /// <summary>The greatest number of pairs that a network can have.</summary>

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json.Serialization;
 
@@ -9,6 +10,7 @@ namespace Membership;
 /// does so before it proposes a mutation.
 /// </summary>
 [JsonConverter(typeof(ValueJsonConverter))]
+[TypeConverter(typeof(TextTypeConverter.Of<PublicKey>))]
 public readonly record struct PublicKey : IComparable<PublicKey>, ISpanParsable<PublicKey>
 {
     /// <summary>The length in bytes.</summary>

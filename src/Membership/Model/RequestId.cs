@@ -16,6 +16,7 @@ namespace Membership;
 /// <param name="Client">A random number that each client instance draws once.</param>
 /// <param name="Sequence">Incremented for each new request of the client. A retry keeps its sequence.</param>
 [JsonConverter(typeof(ValueJsonConverter))]
+[TypeConverter(typeof(TextTypeConverter.Of<RequestId>))]
 public readonly record struct RequestId(ulong Client, ulong Sequence) : ISpanParsable<RequestId>
 {
     internal const int TextLength = 32;

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.ComponentModel;
 using System.Security.Cryptography;
+using System.Text.Json.Serialization;
 
 namespace Membership;
 
@@ -65,7 +66,7 @@ public readonly record struct Salt(ulong High, ulong Low)
 
 /// <summary>A keyed hash of 32 bytes over a salt and a token. Comparing two hashes takes constant time.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct TokenMac
+public readonly record struct TokenMac : IJsonOnDeserializing
 {
     /// <summary>The length in bytes.</summary>
     public const int Length = 32;
@@ -91,4 +92,7 @@ public readonly record struct TokenMac
 
     /// <summary>Returns a text without the bytes, because the hash of a short token can be guessed.</summary>
     public override string ToString() => nameof(TokenMac);
+
+    /// <inheritdoc/>
+    void IJsonOnDeserializing.OnDeserializing() => throw new NotSupportedException("A token hash cannot be read from JSON.");
 }
