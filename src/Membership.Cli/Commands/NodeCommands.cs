@@ -67,6 +67,7 @@ internal static class NodeCommands
             (context, registry) =>
             {
                 var selection = new NodeSelection(context.Get(KeyFilter), context.Get(ExternalIdFilter));
+                if (selection.ExternalId is "") context.Terminal.WriteError("warning: --external-id is empty, so it selects every node without an external id");
                 var nodes = registry.Client.EnumerateNodesAsync(selection, registry.ReadOptions, context.Cancel).Select(node => new Fields
                 {
                     { "node_id", node.Address.Node },

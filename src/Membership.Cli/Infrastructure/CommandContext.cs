@@ -83,13 +83,18 @@ internal sealed class CommandContext(ParseResult parsed, Terminal terminal, Sett
         {
             if (isHeading) Terminal.WriteHeading(part);
             else terminal.Write(part);
+            if (terminal.IsOutputClosed) return;
             isHeading = false;
         }
     }
 
     /// <summary>Shows one item of a stream: a line of text, or a JSON object on one line.</summary>
-    public void ShowLine(Fields fields, Func<Fields, string> toText) =>
+    /// <exception cref="OutputClosedException">Nobody reads the stream any more.</exception>
+    public void ShowLine(Fields fields, Func<Fields, string> toText)
+    {
         terminal.Write((Format == OutputFormat.Json ? JsonFormat.Line(fields) : SafeText.Of(toText(fields))) + "\n");
+        if (terminal.IsOutputClosed) throw new OutputClosedException();
+    }
 
     /// <summary>Runs long work that changes nothing. Ctrl-C abandons it immediately.</summary>
     /// <param name="title">The title of the progress bar.</param>

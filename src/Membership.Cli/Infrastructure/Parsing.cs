@@ -12,7 +12,7 @@ internal static class Parsing
     /// <param name="expected">The expected form, for the error <c>'WORD' is not …</c>.</param>
     public static Func<ArgumentResult, T?> Of<T>(Func<string, T?> read, string expected) => result =>
     {
-        var word = result.Tokens.Single().Value;
+        if (OnlyWordOf(result) is not { } word) return default;
         if (read(word) is { } value) return value;
         result.AddError($"'{word}' is not {expected}");
         return default;
@@ -22,7 +22,7 @@ internal static class Parsing
     public static Func<ArgumentResult, T> Of<T>(Func<string, T?> read, string expected)
         where T : struct => result =>
     {
-        var word = result.Tokens.Single().Value;
+        if (OnlyWordOf(result) is not { } word) return default;
         if (read(word) is { } value) return value;
         result.AddError($"'{word}' is not {expected}");
         return default;
@@ -59,7 +59,7 @@ internal static class Parsing
     /// <param name="read">Reads the word; returns null for a wrong word.</param>
     /// <param name="expected">The expected form, for the error <c>'WORD' is not …</c>.</param>
     public static Func<ArgumentResult, T?> OfTime<T>(Func<string, T?> read, string expected)
-        where T : struct => result => Of<T?>(read, expected + TimeText.CauseOf(result.Tokens.Single().Value))(result);
+        where T : struct => result => Of<T?>(read, expected + TimeText.CauseOf(result.Tokens[0].Value))(result);
 
     /// <summary>Reads a time from 1 ms to 1 day.</summary>
     public static TimeSpan? Duration(string word) => TimeText.Duration(word) is { TotalMilliseconds: >= 1, TotalDays: <= 1 } time ? time : null;
@@ -82,4 +82,12 @@ internal static class Parsing
 
     /// <summary>Splits a list at its commas.</summary>
     public static string[] List(string? word) => word?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? [];
+
+    // The parser accepts a repeated option if its type is a list.
+    private static string? OnlyWordOf(ArgumentResult result)
+    {
+        if (result.Tokens is [var only]) return only.Value;
+        result.AddError($"{(result.Parent as OptionResult)?.Option.Name ?? result.Argument.Name} takes one value, so separate the items with commas");
+        return null;
+    }
 }

@@ -47,6 +47,9 @@ internal sealed class Terminal
     /// <summary>True when results go to a file or another program.</summary>
     public bool IsRedirected { get; private set; } = true;
 
+    /// <summary>True when the program that reads the output has closed it, as <c>head</c> does. The command still finishes, and gives its verdict.</summary>
+    public bool IsOutputClosed { get; private set; }
+
     /// <summary>True when a user can answer questions.</summary>
     public bool CanAsk { get => field || Answer is not null; }
 
@@ -60,6 +63,7 @@ internal sealed class Terminal
     /// <summary>Writes a part of the result. The text must contain all line ends.</summary>
     public void Write(string text)
     {
+        if (IsOutputClosed) return;
         try
         {
             _output.Write(text);
@@ -67,7 +71,7 @@ internal sealed class Terminal
         }
         catch (IOException e) when ((e.HResult & 0xffff) == BrokenPipe && !OperatingSystem.IsWindows())
         {
-            throw new OutputClosedException();
+            IsOutputClosed = true;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -184,5 +188,5 @@ internal sealed class Terminal
     }
 }
 
-/// <summary>Thrown when the program that reads the output has closed it, as <c>head</c> does. The run then ends successfully.</summary>
+/// <summary>Stops a stream whose reader has closed the output. The run then ends successfully.</summary>
 internal sealed class OutputClosedException : IOException;

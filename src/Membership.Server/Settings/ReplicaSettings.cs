@@ -68,7 +68,12 @@ internal static class ReplicaSettings
             if (value is null && SettingTable.Find(name) is { IsFlag: true }) value = "true";
             else if (value is null && i + 1 < args.Length && !args[i + 1].StartsWith("--", StringComparison.Ordinal)) value = args[++i];
             if (value is null) throw new FormatException($"{name}: its value is missing");
-            if (!SettingNames.IsEmpty(name, value)) settings[name] = value;
+            if (SettingNames.IsEmpty(name, value)) continue;
+
+            // Scripts append flags to override earlier ones. A second file or list would drop a protection or a voter instead.
+            if (name is "config" or "replicas" && settings.GetValueOrDefault(name, value) != value)
+                throw new FormatException($"{name}: it is given twice, so merge the two values");
+            settings[name] = value;
         }
 
         return settings;

@@ -49,6 +49,10 @@ public sealed class NodeTests(RunningCluster cluster)
         var nodes = (await cluster.RunAsync("node list -o json")).Document().GetProperty("nodes").EnumerateArray();
         Assert.Contains(nodes, item => item.GetProperty("node_id").GetUInt32() == node.Id.Value);
         (await cluster.RunAsync(node, "node list")).Failed(ExitCode.Refused, "admin_required");
+
+        var blank = await Tool.RunAsync("node", "list", "--external-id", "", "--endpoints", cluster.EndPoints, "--token-file", cluster.TokenFile);
+        Assert.Contains(blank.Rows(), row => row[0] == $"{node.Id}");
+        Assert.Contains("warning: --external-id is empty", blank.Error, StringComparison.Ordinal);
     }
 
     [Fact]

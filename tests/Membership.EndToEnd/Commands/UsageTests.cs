@@ -21,6 +21,7 @@ public sealed class UsageTests
     [InlineData("network list -o xml", "'xml' is not table or json")]
     [InlineData("network list --timeout 0s", "a time such as 10s")]
     [InlineData("network list --endpoints nowhere", "'nowhere' is not host:port,host:port")]
+    [InlineData("network list --endpoints CLOSED --endpoints CLOSED", "--endpoints takes one value")]
     [InlineData("network list", "MEMBERSHIP_ENDPOINTS")]
     [InlineData("network list --endpoints CLOSED --token-file /nowhere/at/all", "/nowhere/at/all cannot be read")]
     [InlineData("network list --endpoints CLOSED --token x --token-file y", "exclude each other")]
@@ -37,6 +38,19 @@ public sealed class UsageTests
         run.Failed(ExitCode.WrongArgument, "wrong_argument");
         Assert.Contains(expected, run.Error, StringComparison.Ordinal);
         Assert.Empty(run.Output);
+    }
+
+    [Fact]
+    public void No_repeated_option_crashes_the_parser()
+    {
+        var root = Tool.CommandLine.Root;
+        List<string[]> lines = [.. LinesOf(root, [])];
+        Assert.Contains(lines, line => line.Contains("--endpoints"));
+        Assert.All(lines, line => Assert.NotNull(root.Parse(line).Errors));
+
+        static IEnumerable<string[]> LinesOf(System.CommandLine.Command command, string[] path) =>
+            command.Options.Select(option => (string[])[.. path, option.Name, "1", option.Name, "2"])
+                .Concat(command.Subcommands.SelectMany(below => LinesOf(below, [.. path, below.Name])));
     }
 
     [Fact]

@@ -23,11 +23,17 @@ public sealed partial class ReplicaSettingsTests : IDisposable
     [InlineData("--snaphot-bytes=100000", "--snaphot-bytes is not a setting")]
     [InlineData("--data --bootstrap", "data: its value is missing")]
     [InlineData("--data", "data: its value is missing")]
+    [InlineData("--config site.json --CONFIG=a.json", "config: it is given twice")]
+    [InlineData("--replicas a=127.0.0.1:1 --replicas b=127.0.0.1:2", "replicas: it is given twice")]
     [InlineData("--bootstrap yes", "'yes' is not an option")]
     [InlineData("-x", "'-x' is not an option")]
     public void Wrong_argument_is_reported(string words, string expected) =>
         Assert.StartsWith(
             expected, Assert.Throws<FormatException>(() => ReplicaSettings.Collect(words.Split(' '), Variables())).Message, StringComparison.Ordinal);
+
+    [Fact]
+    public void A_later_flag_overrides_an_earlier_one() =>
+        Assert.Equal("here", ReplicaSettings.Collect(["--data=there", "--replicas=a=a:1", "--data=here", "--replicas=a=a:1"], Variables())["data"]);
 
     [Fact]
     public void File_accepts_only_known_names_and_arguments_have_priority()
