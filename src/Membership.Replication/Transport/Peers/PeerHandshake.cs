@@ -71,10 +71,10 @@ internal static class PeerHandshake
                 await SecureAsync(check, token => secured.AuthenticateAsClientAsync(tls!.ClientOptions(check), token), timeout, time, cancellationToken).ConfigureAwait(false);
             return new(stream, await Preamble.ConnectAsync(stream, protocol, self, replicaId, timeout, time, cancellationToken).ConfigureAwait(false), protocol);
         }
-        catch (PreambleCutException e) when (stream is SslStream)
+        catch (IOException e) when (stream is SslStream && RefusedAfterTls(e) is { } refusal)
         {
             await stream.DisposeAsync().ConfigureAwait(false);
-            throw RefusedAfterTls(e);
+            throw refusal;
         }
         catch
         {
@@ -102,10 +102,10 @@ internal static class PeerHandshake
                 await SecureAsync(check, token => secured.AuthenticateAsServerAsync(tls!.ServerOptions(check), token), timeout, time, cancellationToken).ConfigureAwait(false);
             return await Preamble.AcceptAsync(stream, protocols, self, peer => Admit(stream, peer), timeout, time, cancellationToken).ConfigureAwait(false);
         }
-        catch (PreambleCutException e) when (stream is SslStream)
+        catch (IOException e) when (stream is SslStream && RefusedAfterTls(e) is { } refusal)
         {
             await stream.DisposeAsync().ConfigureAwait(false);
-            throw RefusedAfterTls(e);
+            throw refusal;
         }
         catch
         {
@@ -114,10 +114,13 @@ internal static class PeerHandshake
         }
     }
 
-    // The other end checks this replica's certificate only after the handshake is complete here. If it refuses the certificate, it closes the connection
-    // without a reason.
-    private static EndOfStreamException RefusedAfterTls(PreambleCutException e) =>
-        new($"{e.Message}: the other end is stopping, or rejects this replica's certificate; see its log", e);
+    // The other end checks this replica's certificate only after the handshake is complete here. If it rejects the certificate, .NET 11 sends an alert with
+    // the reason, and .NET 10 just closes the connection.
+    private static EndOfStreamException? RefusedAfterTls(IOException e)
+    {
+        if (e.InnerException is { } cause && CertificateCheck.RefusalOf(cause) is { } refusal) return new(refusal, e);
+        return e is PreambleCutException ? new($"{e.Message}: the other end is stopping, or rejects this replica's certificate; see its log", e) : null;
+    }
 
     private static void Admit(Stream stream, PeerIdentity peer)
     {
