@@ -51,6 +51,9 @@ public sealed partial class MembershipReplica
     /// <summary>The replica's clock, in Unix ms.</summary>
     internal long ClockMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
 
+    /// <summary>True when this replica knows that its clock is wrong. It must then not reject a request for its timestamp.</summary>
+    internal bool HasWrongClock => _engine is { Clocks.IsWrong: true };
+
     /// <summary>True while this replica knows a leader.</summary>
     internal bool HasLeader => Engine.HasLeader;
 

@@ -81,7 +81,7 @@ public static class MembershipRouteConventions
     {
         _ when response.HasStarted => null,
         MembershipRequestException rejected => Problem.Of(rejected),
-        ReplicaUnavailableException => new(Code.Unavailable.ToName(), Code.Unavailable.ToHttpStatus(), Code.Unavailable.ToText()),
+        ReplicaUnavailableException => new(Code.Unavailable, Code.Unavailable.ToHttpStatus(), Code.Unavailable.ToText()),
         _ => null,
     };
 }

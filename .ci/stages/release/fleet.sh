@@ -15,4 +15,5 @@ fleet --Faults=Latency,$first --Proxy=nginx --FaultNodes=3000 --ServerGc=true
 fleet --Faults=Republish,$second --Proxy=nginx --FaultNodes=3000 --ElectionMs=300
 fleet --Faults=$first --Proxy=caddy --FaultNodes=2000 --ElectionMs=300 --ServerGc=true
 fleet --Faults=Latency,$second --Proxy=caddy --FaultNodes=2000
+fleet --Faults=Inbound,Outbound,Killed,Restart --KeepAlive=true --FaultNodes=2000
 fleet --Faults=Latency --ElectionMs=2000

@@ -24,7 +24,12 @@ internal sealed class ReplicaConnection : IThreadPoolWorkItem, IDisposable
 
     private const int JoinedBytesKept = 64 * 1024;
 
+    // Multiplied by the number of configured replicas. So while no replica can serve, a client opens about one connection in this time.
+    private static readonly TimeSpan ReconnectAge = TimeSpan.FromSeconds(5);
+
     private readonly Stream _stream;
+    private readonly MembershipClientOptions _options;
+    private readonly long _openedAt;
     private readonly AnswerBuffer _input = new();
     private readonly Watchdog _watchdog;
     private readonly SemaphoreSlim _slots = new(InFlightMax);
@@ -38,14 +43,17 @@ internal sealed class ReplicaConnection : IThreadPoolWorkItem, IDisposable
     private bool _isWriting;
     private bool _isPaused;
     private bool _hasAnswered;
+    private bool _isClosing;
     private volatile bool _isBroken;
 
-    private ReplicaConnection(Stream stream, bool isSecured, bool isWithinMachine, TimeSpan answerLimit, TimeProvider time)
+    private ReplicaConnection(Stream stream, bool isWithinMachine, TimeSpan answerLimit, MembershipClientOptions options)
     {
         _stream = stream;
-        IsPrivate = isSecured || isWithinMachine;
+        _options = options;
+        _openedAt = options.TimeProvider.GetTimestamp();
+        IsPrivate = options.Tls is not null || isWithinMachine;
         IsWithinMachine = isWithinMachine;
-        _watchdog = new(answerLimit, time, _gate, Break);
+        _watchdog = new(answerLimit, options.TimeProvider, _gate, Break);
         _onRead = () => ContinueReading(hasRead: true);
         ContinueReading(hasRead: false);
     }
@@ -62,15 +70,13 @@ internal sealed class ReplicaConnection : IThreadPoolWorkItem, IDisposable
     public bool IsBroken => _isBroken;
 
     /// <param name="replica">The replica.</param>
-    /// <param name="tls">TLS options; null for plain text.</param>
+    /// <param name="options">The TLS options and the clock.</param>
     /// <param name="answerLimit">The time limit for an answer.</param>
-    /// <param name="time">The clock.</param>
     /// <param name="timeout">Cancelled when the time for connecting is over.</param>
-    public static async Task<OpenResult> OpenAsync(
-        ReplicaEndPoint replica, ClientTls? tls, TimeSpan answerLimit, TimeProvider time, CancellationToken timeout)
+    public static async Task<OpenResult> OpenAsync(ReplicaEndPoint replica, MembershipClientOptions options, TimeSpan answerLimit, CancellationToken timeout)
     {
         Socket? socket = null;
-        var handshake = tls is null ? null : new TlsHandshake(replica, tls);
+        var handshake = options.Tls is { } tls ? new TlsHandshake(replica, tls) : null;
         Stream? stream = null;
         ConnectionFailure failure;
         try
@@ -87,7 +93,7 @@ internal sealed class ReplicaConnection : IThreadPoolWorkItem, IDisposable
 
             var isLoopback = socket.RemoteEndPoint is IPEndPoint { Address: var address } && IPAddress.IsLoopback(
                 address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address);
-            return new(new(stream, tls is not null, isLoopback, answerLimit, time), null);
+            return new(new(stream, isLoopback, answerLimit, options), null);
         }
         catch (AuthenticationException e)
         {
@@ -150,7 +156,7 @@ internal sealed class ReplicaConnection : IThreadPoolWorkItem, IDisposable
         bool isFirst;
         lock (_gate)
         {
-            if (_isBroken)
+            if (_isBroken || _isClosing)
             {
                 _slots.Release();
                 return Attempt.NotSentTask;
@@ -261,7 +267,7 @@ internal sealed class ReplicaConnection : IThreadPoolWorkItem, IDisposable
         ContinueReading(hasRead: false);
     }
 
-    // Returns false at the end of the stream and after an invalid answer.
+    // Returns false at the end of the stream, and after an answer that is invalid or closes the connection.
     private bool TryTake(int count, ref ArrivedAnswers arrived)
     {
         _input.Advance(count);
@@ -283,6 +289,7 @@ internal sealed class ReplicaConnection : IThreadPoolWorkItem, IDisposable
 
     private bool TryDequeue(Answer answer, ref ArrivedAnswers arrived)
     {
+        bool closes;
         lock (_gate)
         {
             if (_pending.Count == 0 && _following is { } following)
@@ -301,11 +308,17 @@ internal sealed class ReplicaConnection : IThreadPoolWorkItem, IDisposable
             _pending.RemoveAt(index);
             if (_pending.Count == 0) _watchdog.Stop();
             else if (index == 0) _watchdog.Start(_pending[0].TransferTime);
+            closes = _isClosing = _pending.Count == 0 && ShouldReconnect(answer);
         }
 
         _slots.Release();
-        return true;
+        return !closes;
     }
+
+    // Behind a TCP load balancer, only a new connection can reach another replica. The replica does not close this one, because the outcomes of the open
+    // requests would then be unknown.
+    private bool ShouldReconnect(Answer answer) => answer.Code is Code.Unavailable or Code.OutcomeUnknown
+        && _options.TimeProvider.GetElapsedTime(_openedAt) >= ReconnectAge * _options.Replicas.Count;
 
     // A replica that requires TLS sends a single error for all requests in plain text, and then closes the connection. So this error applies to every open
     // request.

@@ -94,7 +94,7 @@ internal sealed class ReplicaLink(ReplicaEndPoint replica, MembershipClientOptio
         var opened = default(OpenResult);
         try
         {
-            opened = await ReplicaConnection.OpenAsync(replica, options.Tls, answerLimit, options.TimeProvider, either.Token).ConfigureAwait(false);
+            opened = await ReplicaConnection.OpenAsync(replica, options, answerLimit, either.Token).ConfigureAwait(false);
         }
         finally
         {

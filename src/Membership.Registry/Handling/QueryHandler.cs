@@ -83,10 +83,12 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
     /// Refuses an old signature, and a signature with a replaced key. Only a mutation may have such a signature, because a client may have to repeat a
     /// mutation.
     /// </summary>
-    public Identity CheckSignature(Request request, Identity identity) =>
-        identity.Code != Code.Ok || request.Claims is not { } claims
-            ? identity
-            : replica.Read((claims, identity, time), static (state, of) => CheckSignature(of.claims, of.identity, state, of.time));
+    public Identity CheckSignature(Request request, Identity identity)
+    {
+        if (identity.Code != Code.Ok || request.Claims is not { } claims) return identity;
+        var result = replica.Read((claims, identity, time), static (state, of) => CheckSignature(of.claims, of.identity, state, of.time));
+        return result.Code.Row().IsAboutClock && replica.HasWrongClock ? Identity.Refused(Code.Unavailable) : result;
+    }
 
     /// <summary>Checks a signature against a given state.</summary>
     public static Identity CheckSignature(SignedClaims claims, Identity identity, MembershipState state, TimeProvider time)

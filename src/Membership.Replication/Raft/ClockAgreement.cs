@@ -27,6 +27,11 @@ internal sealed class ClockAgreement(
     /// <summary>True when this clock is known to differ too much from those of a majority.</summary>
     public bool HasSkew => _hasSkew;
 
+    /// <summary>As <see cref="HasSkew"/>. A reader compares its clock only with the leader's, with which a majority has agreed.</summary>
+    public bool IsWrong => options.Reader
+        ? exchange.Latest.Any(answer => answer.Status.IsLeader && answer.ClockDifferenceMs > options.ClockSkewMaxMs)
+        : _hasSkew;
+
     /// <summary>
     /// Returns whether a leadership may begin with this clock. A majority, which includes this replica, must agree with the clock at this moment. If there
     /// is no such majority, this replica gives up leadership. The result of the last periodic comparison is not enough, because the clock may have been set

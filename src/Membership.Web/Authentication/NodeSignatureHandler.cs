@@ -33,6 +33,7 @@ internal sealed class NodeSignatureHandler(
 
     private static readonly Refusal Unknown = new(Code.UnknownSigner, "The key is not the current key of a node. It may be replaced, or its node may have expired.");
     private static readonly Refusal Unavailable = new(Code.Unavailable, "The registry cannot check the request now. Send it again with a new signature.");
+    private static readonly Refusal WrongClock = new(Code.Unavailable, "The clock of this host is wrong. Send the request again with a new signature.");
     private static readonly Refusal OtherRegistry = new(Code.WrongCluster, $"The request is rejected, because {ForeignCursors.Refusal.Detail}.");
     private static readonly Refusal LostAccess = new(Code.NotAMember, $"The request is rejected, because {MemberCondition.Lost.Detail}.");
 
@@ -50,6 +51,13 @@ internal sealed class NodeSignatureHandler(
         if (PeerRequests.IsForPeers(Context)) return admission.QueueAsync(Context, load.Streams);
         var hasBody = Context.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody is true;
         return admission.QueueAsync(Context, hasBody ? load.SignedWithBody : load.SignedWithoutBody);
+    }
+
+    // After a rejection for its time, a machine adopts the Date header, which shows this host's clock.
+    protected override async Task<Refusal?> CheckAsync(ClaimsIdentity identity)
+    {
+        var refusal = await base.CheckAsync(identity);
+        return refusal is not null && refusal.Code.Row().IsAboutClock && replica.HasWrongClock ? WrongClock : refusal;
     }
 
     protected override async Task<Refusal?> IdentifyAsync(PublicKey key, ClaimsIdentity identity)

@@ -15,7 +15,7 @@ internal static class RefusalAnswer
     {
         context.Features.Set(refusal);
         context.Response.Headers.Remove(HeaderNames.Location);
-        await new Problem(refusal.Code.ToName(), refusal.Status, refusal.Detail) { RetryAfter = refusal.RetryAfter }.ExecuteAsync(context);
+        await new Problem(refusal.Code, refusal.Status, refusal.Detail) { RetryAfter = refusal.RetryAfter }.ExecuteAsync(context);
         await context.Response.BodyWriter.FlushAsync(context.RequestAborted);
     }
 }

@@ -73,8 +73,9 @@ internal abstract class SignedRequestHandler<TOptions>(IOptionsMonitor<TOptions>
         if (_refusal is not null) await RefusalAnswer.WriteAsync(Context, _refusal);
     }
 
-    // Other parties may have signed the request, too, and their keyid can look like the key of a node.
-    private async Task<Refusal?> CheckAsync(ClaimsIdentity identity)
+    /// <summary>Returns the reason to refuse the request; null for none.</summary>
+    /// <remarks>Other parties may have signed the request, too, and their keyid can look like the key of a node.</remarks>
+    protected virtual async Task<Refusal?> CheckAsync(ClaimsIdentity identity)
     {
         using var permit = await QueueAsync();
         if (permit.Refusal is { } overload)

@@ -60,6 +60,19 @@ internal sealed class HttpAdmission
         response.Headers.CacheControl = "no-store";
         if (response.StatusCode == StatusCodes.Status401Unauthorized) response.Headers.WWWAuthenticate = "Bearer";
         SetRetryAfter(response, response.StatusCode, answer.RetryAfter);
+        CloseIfUnavailable(response.HttpContext, answer.Code);
+    }
+
+    /// <summary>
+    /// Closes the connection after a response that says that this host cannot serve. Otherwise the client would retry here for as long as the fault lasts,
+    /// because a TCP load balancer chooses a host only for a new connection. Other requests on an HTTP/2 connection still complete.
+    /// </summary>
+    /// <remarks>Requests wait for an ordinary election, so it closes no connections.</remarks>
+    public static void CloseIfUnavailable(HttpContext context, Code? code)
+    {
+        if (code is not (Code.Unavailable or Code.OutcomeUnknown)) return;
+        if (HasOwnConnection(context)) context.Response.Headers.Connection = "close";
+        else context.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
     }
 
     /// <summary>Says how long to wait, if the status invites another attempt. Without a known time, the wait is a second.</summary>

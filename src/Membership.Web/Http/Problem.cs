@@ -8,8 +8,11 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Membership.Web.Http;
 
 /// <summary>A rejection as problem details (RFC 9457). The application's <see cref="IProblemDetailsService"/> writes them, if it has one.</summary>
-internal sealed class Problem(string? code, int status, string detail) : IResult
+internal sealed class Problem(Code? code, int status, string detail) : IResult
 {
+    /// <summary>The name of the code, which a newer replica can send even if this library does not know it.</summary>
+    private string? CodeName { get; init; } = code?.ToName();
+
     /// <summary>Members in addition to the code. Those without a value are omitted.</summary>
     public (string Name, object? Value)[] Members { get; init; } = [];
 
@@ -17,8 +20,9 @@ internal sealed class Problem(string? code, int status, string detail) : IResult
     public TimeSpan? RetryAfter { get; init; }
 
     /// <summary>Returns the problem of a rejected request. It omits the message of the exception, which can have the addresses of replicas.</summary>
-    public static Problem Of(MembershipRequestException e) => new(e.CodeName, e.Code.ToHttpStatus(), TextOf(e))
+    public static Problem Of(MembershipRequestException e) => new(e.Code, e.Code.ToHttpStatus(), TextOf(e))
     {
+        CodeName = e.CodeName,
         Members = [("field", e.Field), ("step", e.Step), ("condition", e.Condition), ("expires_at", e.ExpiresAt?.ToUnixTimeSeconds())],
         RetryAfter = e.RetryAfter,
     };
@@ -26,8 +30,9 @@ internal sealed class Problem(string? code, int status, string detail) : IResult
     public Task ExecuteAsync(HttpContext httpContext)
     {
         var details = new ProblemDetails { Status = status, Detail = detail };
-        foreach (var (name, value) in Members.Prepend(("code", code)).Where(member => member.Item2 is not null)) details.Extensions[name] = value;
+        foreach (var (name, value) in Members.Prepend(("code", CodeName)).Where(member => member.Item2 is not null)) details.Extensions[name] = value;
         HttpAdmission.SetRetryAfter(httpContext.Response, status, RetryAfter);
+        HttpAdmission.CloseIfUnavailable(httpContext, code);
         var result = TypedResults.Problem(details);
         if (httpContext.RequestServices.GetService<IProblemDetailsService>() is not null) return result.ExecuteAsync(httpContext);
 

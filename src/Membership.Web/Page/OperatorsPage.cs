@@ -90,6 +90,7 @@ internal sealed class OperatorsPage
         catch (ReplicaUnavailableException e) when (!context.Response.HasStarted)
         {
             context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
+            HttpAdmission.CloseIfUnavailable(context, Code.Unavailable);
             await context.Response.WriteAsJsonAsync(new PageError(e.Message), PageJson.Default.PageError);
         }
     }

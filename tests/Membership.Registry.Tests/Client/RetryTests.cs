@@ -41,6 +41,37 @@ public sealed class RetryTests
         Assert.Equal(Assert.Single(one.Requests).Text, Assert.Single(other.Requests).Text);
     }
 
+    // The first connection stands for a replica that is cut off, behind a TCP load balancer.
+    [Theory]
+    [InlineData(Code.Unavailable)]
+    [InlineData(Code.OutcomeUnknown)]
+    public async Task A_client_with_one_address_reconnects_once_its_connection_is_five_seconds_old(Code code)
+    {
+        var clock = new ShiftedTime();
+        await using var balancer = ScriptedReplica.Start(r =>
+        {
+            if (r.Connection > 1) return r.Ok(Target);
+            clock.Advance(TimeSpan.FromSeconds(3));
+            return ScriptedRequest.Error(code);
+        });
+        await using var client = new MembershipClient(Clients.Options(balancer) with { TimeProvider = clock }, Alice);
+
+        var outcome = await client.KickMemberAsync(Clients.Ops, new(5));
+
+        Assert.Equal((Code.Ok, 2), (outcome.Code, balancer.ConnectionCount));
+    }
+
+    [Fact]
+    public async Task An_unavailable_replica_does_not_cost_a_connection_per_attempt()
+    {
+        await using var replica = ScriptedReplica.Start(_ => ScriptedRequest.Error(Code.Unavailable));
+        await using var client = _clock.Connect(Clients.Options(replica));
+
+        var outcome = await _clock.RunOutAsync(client.KickMemberAsync(Clients.Ops, new(5)));
+
+        Assert.Equal((Code.Unavailable, 3, 1), (outcome.Code, replica.Requests.Count, replica.ConnectionCount));
+    }
+
     [Fact]
     public async Task Rate_limited_client_waits_and_stays_with_its_replica()
     {

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Http.Json;
 using System.Net.Sockets;
@@ -15,17 +16,23 @@ internal sealed class LoadBalancer(Hosts hosts, bool isOpenLoop) : IDisposable
     // Well above a failover, and below the 30 s for which a host retries a throttled call.
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(25);
+    private static readonly Uri SharedAddress = new("http://localhost/");
     private static readonly HttpRequestOptionsKey<IPAddress> SourceOption = new("source");
     private static readonly Regex ErrorCode = new("\"code\":\"(\\w+)\"");
 
     private readonly SocketsHttpHandler _sockets =
         new() { UseProxy = false, MaxConnectionsPerServer = isOpenLoop ? int.MaxValue : 500, MaxResponseDrainSize = 0, ConnectCallback = ConnectAsync };
 
+    private readonly ConcurrentDictionary<int, SocketsHttpHandler> _socketsOfSource = [];
+
     /// <summary>The base address of the proxy that chooses the hosts; null for none.</summary>
     public Uri? Proxy { get; init; }
 
     /// <summary>Whether each sender connects from its own loopback address, instead of naming one in a forwarding header.</summary>
     public bool BindsSources { get; init; }
+
+    /// <summary>Whether each sender keeps its own connections. Like a TCP load balancer, this class then chooses a host only for a new connection.</summary>
+    public bool KeepsConnections { get; init; }
 
     /// <param name="path">The route.</param>
     /// <param name="source">The number of the sender, from which its IP address follows.</param>
@@ -41,15 +48,21 @@ internal sealed class LoadBalancer(Hosts hosts, bool isOpenLoop) : IDisposable
     public Task<Response> FollowAsync(string path, int source, NodeKey signer, Action onOpen, CancellationToken stop) =>
         ForwardAsync(new(HttpMethod.Get, path, source, signer) { Read = content => DrainAsync(content, onOpen, stop) });
 
-    public void Dispose() => _sockets.Dispose();
+    public void Dispose()
+    {
+        foreach (var sockets in _socketsOfSource.Values.Append(_sockets)) sockets.Dispose();
+    }
 
-    private static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancel)
+    private static ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancel) =>
+        ConnectAsync(context, context.DnsEndPoint.Port, cancel);
+
+    private static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, int port, CancellationToken cancel)
     {
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
             if (context.InitialRequestMessage.Options.TryGetValue(SourceOption, out var source)) socket.Bind(new IPEndPoint(source, 0));
-            await socket.ConnectAsync(IPAddress.Loopback, context.DnsEndPoint.Port, cancel);
+            await socket.ConnectAsync(IPAddress.Loopback, port, cancel);
             return new NetworkStream(socket, ownsSocket: true);
         }
         catch
@@ -79,24 +92,36 @@ internal sealed class LoadBalancer(Hosts hosts, bool isOpenLoop) : IDisposable
     private async Task<Response> ForwardAsync(Call call)
     {
         if (Proxy is not null) return await SendAsync(Proxy, call);
+        if (KeepsConnections) return await SendAsync(SharedAddress, call);
         while (true)
         {
-            var host = hosts.All[Random.Shared.Next(hosts.All.Length)];
-            if (host.Serving is not { } process)
-            {
-                await Task.Delay(20);
-                continue;
-            }
-
+            var (host, process) = await ChooseHostAsync();
             var response = await SendAsync(new($"http://{host.Http}/"), call);
             if (response.Error is null || host.Serving == process) return response;
         }
     }
 
+    private async Task<(HostProcess Host, ChildProcess Process)> ChooseHostAsync()
+    {
+        while (true)
+        {
+            var host = hosts.All[Random.Shared.Next(hosts.All.Length)];
+            if (host.Serving is { } process) return (host, process);
+            await Task.Delay(20);
+        }
+    }
+
+    private SocketsHttpHandler SocketsOf(int source) => !KeepsConnections ? _sockets : _socketsOfSource.GetOrAdd(source, _ => new()
+    {
+        UseProxy = false,
+        MaxResponseDrainSize = 0,
+        ConnectCallback = async (context, cancel) => await ConnectAsync(context, (await ChooseHostAsync()).Host.Http.Port, cancel),
+    });
+
     private HttpRequestMessage CreateRequest(Uri server, Call call)
     {
         var request = new HttpRequestMessage(call.Method, $"{server}{call.Path}");
-        if (isOpenLoop) request.Headers.ConnectionClose = true;
+        if (isOpenLoop && !KeepsConnections) request.Headers.ConnectionClose = true;
         if (call.Body is not null) request.Content = JsonContent.Create(call.Body());
         if (BindsSources)
         {
@@ -112,7 +137,8 @@ internal sealed class LoadBalancer(Hosts hosts, bool isOpenLoop) : IDisposable
     private async Task<Response> SendAsync(Uri server, Call call)
     {
         using var request = CreateRequest(server, call);
-        HttpMessageHandler handler = call.Signer is null ? _sockets : new NodeSigningHandler(call.Signer, _sockets) { Time = hosts.Clock };
+        var sockets = SocketsOf(call.Source);
+        HttpMessageHandler handler = call.Signer is null ? sockets : new NodeSigningHandler(call.Signer, sockets) { Time = hosts.Clock };
         using var http = new HttpClient(handler, disposeHandler: false) { Timeout = RequestTimeout };
         try
         {

@@ -33,7 +33,10 @@ internal sealed class Soak(SoakSettings settings, Hosts hosts, LoadBalancer bala
         await using (var hosts = new Hosts(settings, folder.FullName) { IsForStorms = isStorm })
         {
             await using var proxy = settings.Proxy is { } program ? new FleetProxy(program, hosts, folder.FullName) : null;
-            using var balancer = new LoadBalancer(hosts, isOpenLoop: isStorm) { Proxy = proxy?.Address, BindsSources = settings.HasFaults };
+            using var balancer = new LoadBalancer(hosts, isOpenLoop: isStorm)
+            {
+                Proxy = proxy?.Address, BindsSources = settings.HasFaults, KeepsConnections = settings.KeepAlive,
+            };
             using var report = new SoakReport(settings, hosts);
             try
             {

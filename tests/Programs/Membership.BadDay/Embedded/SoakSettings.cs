@@ -51,6 +51,9 @@ internal sealed record SoakSettings
     /// <summary>The proxy in the combined fleet test: <c>nginx</c>, <c>caddy</c>, or null for none.</summary>
     public string? Proxy { get; set; }
 
+    /// <summary>Whether the machines in the combined fleet test keep their connections, behind a TCP load balancer.</summary>
+    public bool KeepAlive { get; set; }
+
     /// <summary>Whether the hosts in the combined fleet test see two CPUs and use the server GC, instead of one CPU and the workstation GC.</summary>
     public bool ServerGc { get; set; }
 
