@@ -35,7 +35,46 @@ internal sealed class Disk : IDisposable
     /// <summary>Creates a folder with the bytes that are durable.</summary>
     /// <param name="image">The new folder.</param>
     /// <param name="hasAllNames">Whether the file system has stored the present names by itself. Otherwise only flushed names count.</param>
-    public void WriteImage(string image, bool hasAllNames) => WriteImage(_root, image, hasAllNames);
+    public void WriteImage(string image, bool hasAllNames) => WriteImage(_root, image, folder => hasAllNames ? List(folder) : folder.Entries);
+
+    /// <summary>If several names are unflushed, creates an image for each that lacks only this one. So a later name survives an earlier one.</summary>
+    /// <param name="folderFor">Returns the new folder for the image that lacks a name.</param>
+    public List<string> WriteReorderedImages(Func<string, string> folderFor)
+    {
+        Dictionary<Inode, List<Entry>> present = [];
+        ListAll(_root);
+        var changes = present.SelectMany(folder => ChangedNames(folder.Key).Select(name => (Folder: folder.Key, Name: name))).ToList();
+        if (changes.Count < 2) return [];
+        return changes.ConvertAll(lost =>
+        {
+            var image = folderFor(lost.Name);
+            var former = lost.Folder.Entries.FindAll(entry => entry.Name == lost.Name);
+            var moved = present[lost.Folder].Find(entry => entry.Name == lost.Name)?.Inode;
+            WriteImage(_root, image, Undo);
+            return image;
+
+            // A lost rename brings back the file that it replaced, and the moved file's former name.
+            List<Entry> Undo(Inode folder)
+            {
+                var entries = present.GetValueOrDefault(folder) ?? folder.Entries;
+                if (folder == lost.Folder) entries = [.. entries.Where(entry => entry.Name != lost.Name), .. former];
+                return [.. entries.Concat(folder.Entries.Where(entry => entry.Inode == moved)).DistinctBy(entry => entry.Name)];
+            }
+        });
+
+        void ListAll(Inode folder)
+        {
+            present[folder] = List(folder);
+            foreach (var entry in present[folder].Where(entry => entry.Inode.IsFolder)) ListAll(entry.Inode);
+        }
+
+        // A rename is one change, which has the new name.
+        IEnumerable<string> ChangedNames(Inode folder)
+        {
+            var deleted = folder.Entries.Where(former => !present.Values.Any(entries => entries.Exists(entry => entry.Inode == former.Inode)));
+            return present[folder].Except(folder.Entries).Concat(deleted).Select(entry => entry.Name).Distinct();
+        }
+    }
 
     public void Dispose()
     {
@@ -67,12 +106,12 @@ internal sealed class Disk : IDisposable
         inode.Entries = entries;
     }
 
-    private void WriteImage(Inode folder, string image, bool hasAllNames)
+    private static void WriteImage(Inode folder, string image, Func<Inode, List<Entry>> entriesOf)
     {
         Directory.CreateDirectory(image);
-        foreach (var (name, inode) in hasAllNames ? List(folder) : folder.Entries)
+        foreach (var (name, inode) in entriesOf(folder))
         {
-            if (inode.IsFolder) WriteImage(inode, Path.Combine(image, name), hasAllNames);
+            if (inode.IsFolder) WriteImage(inode, Path.Combine(image, name), entriesOf);
             else File.WriteAllBytes(Path.Combine(image, name), inode.Content.ToArray());
         }
     }

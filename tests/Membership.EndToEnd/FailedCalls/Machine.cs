@@ -13,6 +13,9 @@ internal sealed class Machine(string folder, Fault? fault) : IDisposable
     private readonly Lock _sync = new();
     private volatile ChildProcess? _victim;
 
+    /// <summary>Called before each flush of a folder, when the most names are unflushed. The program waits meanwhile.</summary>
+    public Action<Disk>? BeforeFolderFlush { get; set; }
+
     public IReadOnlyCollection<RecordedCall> Calls => _calls;
 
     /// <summary>The process whose call has failed; null while there is none.</summary>
@@ -45,7 +48,12 @@ internal sealed class Machine(string folder, Fault? fault) : IDisposable
         var recorded = RecordedCall.After(_calls, call.Kind, Path.GetRelativePath(folder, call.Path));
         _calls.Enqueue(recorded);
         var fails = pending is not null && pending.Hits(recorded);
-        lock (_sync) disk.Follow(call, fails);
+        lock (_sync)
+        {
+            if (call.Kind is CallKind.Fsync && Directory.Exists(call.Path)) BeforeFolderFlush?.Invoke(disk);
+            disk.Follow(call, fails);
+        }
+
         if (!fails) return 0;
         _victim = _processes.Last();
         return pending!.Error;

@@ -30,6 +30,9 @@ internal sealed class Trial : IAsyncDisposable
         Cluster.Settings["--election-ms"] = "300-600";
         Cluster.Settings["--snapshot-bytes"] = "65536";
         Machine = new(Directory.CreateDirectory(OnDisk("")).FullName, fault);
+
+        // A failed call changes little about the order of names, and each image costs a start.
+        if (fault is null) Machine.BeforeFolderFlush = KeepReorderedImages;
     }
 
     /// <summary>The replicas. They run within the test process, except the one of <see cref="StartTraced"/>.</summary>
@@ -131,8 +134,21 @@ internal sealed class Trial : IAsyncDisposable
 
     private void KeepImage(string moment, bool hasAllNames, bool isDone)
     {
-        var image = new Image(Path.Combine(Cluster.Folder, $"power cut {moment}", Path.GetRandomFileName()), _owed, isDone);
+        var image = new Image(FolderFor(moment), _owed, isDone);
         Machine.WriteImage(image.Folder, hasAllNames);
+        Keep(image);
+    }
+
+    private void KeepReorderedImages(Disk disk)
+    {
+        var owed = _owed;
+        foreach (var folder in disk.WriteReorderedImages(name => FolderFor($"without the latest change of {name}"))) Keep(new(folder, owed, IsDone: false));
+    }
+
+    private string FolderFor(string moment) => Path.Combine(Cluster.Folder, $"power cut {moment}", Path.GetRandomFileName());
+
+    private void Keep(Image image)
+    {
         if (!_images.Any(image.IsSameAs)) _images.Enqueue(image);
     }
 
