@@ -47,7 +47,7 @@ jobs:
         id: login
         with:
           user: ${{ vars.NUGET_USER }}
-      # A conflict fails the first attempt. Rerunning the job completes an interrupted push.
-      - run: .ci/publish push nuget.org --api-key "${NUGET_API_KEY:?}" ${{ github.run_attempt != '1' && '--skip-duplicate' || '' }}
+      # Rerunning the job completes an interrupted push.
+      - run: .ci/publish push nuget.org --api-key "${NUGET_API_KEY:?}"
         env:
           NUGET_API_KEY: ${{ steps.login.outputs.NUGET_API_KEY }}
