@@ -7,16 +7,17 @@ clear_results() {
 }
 
 # Prints the time of each step, the failed tests and the sums. Fails if a step or a test has failed.
+# With SKIP_IS_FAILURE=true, a skipped test or step fails too, because it means that the machine lacks a program or a privilege.
 sum_results() {
   local files
   shopt -s nullglob
   files=("$results/steps.tsv" "$results"/*.trx)
   echo "== all steps, in $SECONDS s"
   cut -f 2- "$results/steps.tsv"
-  awk -F '\t' '
+  awk -F '\t' -v strict="${SKIP_IS_FAILURE:-}" '
     function counter(name) { match($0, " " name "=\"[0-9]+"); return substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 3) + 0 }
 
-    FILENAME ~ /tsv$/ { if ($1 == "check") sum[$2]++; else if ($2 == "failed") steps++; next }
+    FILENAME ~ /tsv$/ { if ($1 == "check") sum[$2]++; else if ($2 == "failed") steps++; else if ($2 == "skipped") omitted++; next }
     /<Counters / {
       sum["passed"] += counter("passed")
       sum["failed"] += counter("executed") - counter("passed")
@@ -32,7 +33,9 @@ sum_results() {
     END {
       # A step that has failed without a failed test, such as a build, counts as one.
       if (sum["failed"] == 0) sum["failed"] = steps
+      incomplete = strict == "true" && sum["skipped"] + omitted > 0
+      if (incomplete) print "The run fails, because it has skipped tests."
       printf "%d passed, %d failed, %d skipped\n", sum["passed"], sum["failed"], sum["skipped"]
-      exit sum["failed"] > 0 || sum["passed"] + sum["skipped"] == 0
+      exit incomplete || sum["failed"] > 0 || sum["passed"] + sum["skipped"] == 0
     }' "${files[@]}"
 }

@@ -20,7 +20,9 @@ jobs:
       command: .ci/run ${{ matrix.stage }}
       minutes: 40
 
+  # These jobs block nothing until they have passed once on the real systems. Then remove continue-on-error.
   desktop:
+    continue-on-error: true
     strategy:
       fail-fast: false
       matrix:

@@ -44,6 +44,8 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: ${{ inputs.command }}
+        env:
+          SKIP_IS_FAILURE: 'true'
       - uses: actions/upload-artifact@v7
         if: failure()
         with:

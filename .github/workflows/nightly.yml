@@ -9,9 +9,25 @@ permissions:
   contents: read
 
 jobs:
-  nightly:
+  # Each file in the folder is a part, so a new one needs no change here.
+  list:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    outputs:
+      parts: ${{ steps.list.outputs.parts }}
+    steps:
+      - uses: actions/checkout@v6
+      - id: list
+        run: echo "parts=$(basename -s .sh .ci/stages/release/*.sh | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
+
+  part:
+    needs: list
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.list.outputs.parts) }}
     uses: ./.github/workflows/job.yml
     with:
-      name: nightly
-      command: tests/nightly.sh 2h
-      minutes: 200
+      name: ${{ matrix.part }}
+      command: .ci/run release/${{ matrix.part }}
+      minutes: 180

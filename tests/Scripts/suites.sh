@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2034
 # The nightly tier of tests: random seeds and large sizes. A script reads this file in the root of the checkout.
 
-# Each suite is a project, a filter, and the sizes. tests/nightly.sh runs all lists, and each except the first is also a part of the stage "release".
+# Each suite is a project, a filter, and the sizes. Each list is a part of the stage "release".
 state_machine_suites=(
   "Tests Membership.Tests.Properties MEMBERSHIP_CASES=500"
   "Tests Membership.Tests.Model MEMBERSHIP_CASES=2000"
@@ -26,9 +26,6 @@ kills_suites=(
 programs_suites=(
   "EndToEnd Category=Nightly"
   "Browser.Tests Membership.Browser.Tests"
-)
-suites=(
-  "${state_machine_suites[@]}" "${registry_suites[@]}" "${day_suites[@]}" "${cluster_suites[@]}" "${kills_suites[@]}" "${programs_suites[@]}"
 )
 
 new_seed() { echo $((RANDOM * 32768 + RANDOM)); }

@@ -3,5 +3,5 @@
 
 require ip=iproute2
 
-check "fault harness" tests/nightly.sh --faults 2m
+check "fault harness" tests/nightly.sh 10m
 check "distant readers" tests/Scripts/distant-readers.sh

@@ -48,7 +48,7 @@ internal static class NightlyRun
         }
         else
         {
-            Console.Error.WriteLine("usage: tests/nightly.sh [--faults] DURATION [CLUSTERS] | --seed SEED");
+            Console.Error.WriteLine("usage: tests/nightly.sh DURATION [CLUSTERS] | --seed SEED");
             return 2;
         }
 
