@@ -35,10 +35,9 @@ internal static class WireGuard
             peer => new JsonObject { ["node"] = peer.Node.Value, ["config"] = Render(peer) },
             self => new JsonObject { ["addresses"] = new JsonArray([.. AddressesOf(self, "/96", "/10")]) });
 
-        // Each signed request renews the lease of its node, so the route for renewals has nothing left to do.
+        routes.MapMembershipRenewal("/me/renewal");
         var me = routes.MapGroup("/me").RequireAuthorization(policy => policy.AddAuthenticationSchemes(NodeSignatureOptions.Scheme).RequireAuthenticatedUser());
         me.MapPut("/tunnel", PublishAsync);
-        me.MapPost("/renewal", () => Results.NoContent());
 
         // These routes send whole configurations. They suit a script, but cost much more in a large network.
         var members = routes.MapGroup("/networks/{network}/wireguard").RequireMember();

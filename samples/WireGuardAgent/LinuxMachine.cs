@@ -14,7 +14,7 @@ namespace WireGuardAgent;
 /// </summary>
 /// <remarks>Leave these files out of machine images. All copies of an image would otherwise be one node.</remarks>
 [SupportedOSPlatform("linux")]
-internal sealed class LinuxMachine(string device, string endpoint) : IMachine
+internal sealed class LinuxMachine(string device, string endpoint)
 {
     private readonly string _tunnelKey = Encoding.UTF8.GetString(Keep($"{device}.tunnel-key", () => Encoding.UTF8.GetBytes(Run("wg", ["genkey"]))));
     private readonly PublishedEndpoints _endpoints = new();
@@ -22,7 +22,7 @@ internal sealed class LinuxMachine(string device, string endpoint) : IMachine
 
     public byte[] NodeSeed { get; } = Keep($"{device}.key", () => RandomNumberGenerator.GetBytes(NodeKey.SeedBytes));
 
-    public Tunnel Tunnel => field ??= new(Run("wg", ["pubkey"], _tunnelKey), endpoint);
+    public string TunnelPublicKey => Run("wg", ["pubkey"], _tunnelKey);
 
     private string MeshFile => $"{device}.mesh";
 
@@ -41,6 +41,7 @@ internal sealed class LinuxMachine(string device, string endpoint) : IMachine
         }
     }
 
+    /// <summary>Configures the addresses and the tunnels, and stores the mesh.</summary>
     public void Apply(Mesh mesh)
     {
         Run("ip", ["link", "set", device, "up"]);
@@ -51,8 +52,6 @@ internal sealed class LinuxMachine(string device, string endpoint) : IMachine
         _endpoints.Remember(mesh.Peers.Values);
         Store(MeshFile, JsonSerializer.SerializeToUtf8Bytes(mesh), mayReplace: true);
     }
-
-    public void Report(string problem) => Console.Error.WriteLine(problem);
 
     // Peers must not send from a rejected range either, because the replies would leave through the other interface.
     private static string WithoutRange(string peer, IPNetwork range)

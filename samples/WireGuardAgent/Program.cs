@@ -1,21 +1,41 @@
 // Enrols this machine at the sample WebApplication, and keeps the peers of an existing WireGuard interface current. It needs root, wg and ip.
+using System.Text.Json.Nodes;
+using Membership.Client;
 using Membership.Protocol.Signing;
 using WireGuardAgent;
 
 if (!OperatingSystem.IsLinux() || args is not [var url, var cluster, var device, var endpoint] || Environment.GetEnvironmentVariable("JOIN_KEY") is not { } joinKey)
 {
-    Console.Error.WriteLine("Usage on Linux: JOIN_KEY=... WireGuardAgent URL CLUSTER-ID INTERFACE OWN-ADDRESS:PORT");
+    Console.Error.WriteLine("Usage on Linux: JOIN_KEY=... WireGuardAgent URL[,URL...] CLUSTER-ID INTERFACE OWN-ADDRESS:PORT");
     return 2;
 }
 
 var machine = new LinuxMachine(device, endpoint);
 using var key = NodeKey.FromSeed(machine.NodeSeed);
-
-// The pings end a connection of HTTP/2 that has silently broken. All further requests would otherwise use it, too.
-var connections = new SocketsHttpHandler
+await using var client = new MachineClient(key, new()
 {
-    AllowAutoRedirect = false, KeepAlivePingDelay = TimeSpan.FromSeconds(12), KeepAlivePingTimeout = TimeSpan.FromSeconds(10),
-};
-using var service = new Service(new(url.TrimEnd('/') + '/'), key, connections, TimeProvider.System);
-await new Agent(service, machine, cluster, joinKey).RunAsync(CancellationToken.None);
+    Hosts = [.. url.Split(',').Select(host => new Uri(host))],
+    JoinKey = joinKey,
+    Cluster = cluster,
+    PeersRoute = "networks/{network}/wireguard/peers",
+    SavedState = machine.Load()?.ToState(),
+});
+client.Publish("me/tunnel", new JsonObject { ["key"] = machine.TunnelPublicKey, ["endpoint"] = endpoint });
+
+// The saved state comes first, so a machine that boots during an outage has its tunnels at once.
+var applied = new MachineState();
+await foreach (var state in client.ReadChangesAsync())
+{
+    if (state != applied && Mesh.Of(state) is { } mesh) machine.Apply(mesh);
+    if (state.Failure is { } failure) Console.Error.WriteLine(failure.Message);
+    if (IsNew("suspended", state)) Console.Error.WriteLine("The machine is suspended. It has no peers until an admin resumes it.");
+    if (IsNew("keyNotApplied", state))
+        Console.Error.WriteLine("The join key has not taken full effect. The machine keeps tags or lifetimes that differ from those of the key.");
+    applied = state;
+}
+
 return 0;
+
+bool IsNew(string flag, MachineState state) => IsSet(flag, state) && !IsSet(flag, applied);
+
+static bool IsSet(string flag, MachineState state) => state.Enrolment is { } response && response.TryGetProperty(flag, out var value) && value.GetBoolean();

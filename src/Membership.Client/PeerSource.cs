@@ -44,15 +44,17 @@ internal sealed class PeerSource(IMembership membership, PeerSelection selection
         }
     }
 
-    /// <summary>Returns true when a failure shows that the node or its membership is gone, or that its key was replaced.</summary>
+    /// <summary>Returns true for the codes that say that a node or its membership is gone, or that its key was replaced.</summary>
+    public static bool EndsAccess(Code? code) => code is Code.NodeNotFound or Code.UnknownSigner or Code.NotAMember or Code.NetworkNotFound or Code.StaleCredential;
+
+    /// <summary>Returns true when a failure has such a code, and it is certainly about this node.</summary>
     public bool EndsAccess(Exception failure) => (failure as MembershipRequestException)?.Code switch
     {
         Code.NodeNotFound or Code.UnknownSigner => !MayBeUnrelated,
-        Code.NotAMember or Code.NetworkNotFound => true,
 
         // The replaced token of an admin says nothing about the node.
         Code.StaleCredential => membership is not MembershipClient { Identity.Token: not null },
-        _ => false,
+        var code => EndsAccess(code),
     };
 
     public ValueTask DisposeAsync() => _restored?.DisposeAsync() ?? default;

@@ -11,7 +11,7 @@ using Microsoft.AspNetCore.Routing;
 
 namespace Microsoft.AspNetCore.Builder;
 
-/// <summary>Adds the route at which machines enrol to a web application.</summary>
+/// <summary>Adds the routes at which machines enrol and renew their leases to a web application.</summary>
 public static class MembershipEnrolmentEndpoints
 {
     /// <summary>
@@ -43,5 +43,19 @@ public static class MembershipEnrolmentEndpoints
         route.Add(RouteDescriptions.DescribeEnrolment);
         FallbackExemption.AddTo(route, endpoints.ServiceProvider);
         return route;
+    }
+
+    /// <summary>Responds to a node's signed <c>POST</c> with 204. Checking the signature renews the lease. The host needs <c>AddNodeSignatures</c>.</summary>
+    /// <param name="endpoints">The application, or a group of its routes.</param>
+    /// <param name="pattern">The path of the route. A <see cref="MachineClient"/> expects <c>/me/renewal</c> by default.</param>
+    /// <returns>The route, so that the application can add conventions to it.</returns>
+    public static IEndpointConventionBuilder MapMembershipRenewal(this IEndpointRouteBuilder endpoints, [StringSyntax("Route")] string pattern)
+    {
+        ArgumentNullException.ThrowIfNull(endpoints);
+        ArgumentNullException.ThrowIfNull(pattern);
+        RequestDelegate confirm = TypedResults.NoContent().ExecuteAsync;
+        var route = endpoints.MapPost(pattern, confirm);
+        route.Add(RouteDescriptions.DescribeRenewal);
+        return route.RequireAuthorization(policy => policy.AddAuthenticationSchemes(NodeSignatureOptions.Scheme).RequireAuthenticatedUser());
     }
 }

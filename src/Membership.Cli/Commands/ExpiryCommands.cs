@@ -12,7 +12,7 @@ internal static class ExpiryCommands
     // Each network takes up to two queries.
     private const int NetworksMax = 100;
 
-    private const string LifetimeForms = "a time of 30s or more, such as 5m, or off";
+    private const string LifetimeForms = "a time of 30s or more, such as 1d, or off";
 
     private static readonly Argument<IdOrName<NetworkId>> Network = Arguments.Network();
     private static readonly Argument<IdOrName<NodeId>> Node = Arguments.Node();

@@ -50,7 +50,7 @@ internal static class JoinKeyCommands
     {
         Description = "with --enrols: make new nodes ephemeral, with this lease TTL",
         HelpName = "TIME",
-        CustomParser = Parsing.OfTime(Parsing.Lifetime, "a time such as 5m"),
+        CustomParser = Parsing.OfTime(Parsing.Lifetime, "a time such as 1d"),
     };
 
     public static IEnumerable<ToolCommand> All =>
@@ -134,6 +134,8 @@ internal static class JoinKeyCommands
             }).ExplainTagsAsync(key.Tags);
         if (key is { MemberLifetime: not null, Uses: not 1 })
             context.Terminal.WriteError($"warning: a guest can rejoin under a new key pair with a new lifetime, give each its own key with {Uses.Name} 1");
+        if (key.Uses > 0 && key.NodeLifetime < TimeSpan.FromDays(1))
+            context.Terminal.WriteError($"warning: a machine whose lease lapses cannot return once the key is used up, set {NodeLifetime.Name} to 1d or more");
     }
 
     // The answer to a dry run has no date.

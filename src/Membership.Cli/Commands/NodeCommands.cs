@@ -78,9 +78,13 @@ internal static class NodeCommands
                     { "external_id", node.ExternalId },
                     { "expires_at", Timestamp.OfEnd(node.ExpiresAt) },
                     { "suspended", node.IsSuspended },
+                    { "renewed_at", Timestamp.OfEnd(node.RenewedAt) },
                 });
                 string[] columns = ["node_id", "address", "task_exec", "registered_at", "public_key", "external_id"];
-                return context.ShowAsync(new("nodes", columns, nodes) { RareColumns = ["suspended"] });
+
+                // A script may rely on the external id being last.
+                string[] rare = context.Terminal.IsRedirected ? ["suspended"] : ["suspended", "renewed_at"];
+                return context.ShowAsync(new("nodes", columns, nodes) { RareColumns = rare });
             }),
 
         new RegistryCommand(
@@ -98,6 +102,7 @@ internal static class NodeCommands
                 { "lifetime_s", (long?)node.Lifetime?.TotalSeconds },
                 { "lifetime_set_by", node.LifetimeSetBy },
                 { "suspended", node.IsSuspended },
+                { "renewed_at", Timestamp.OfEnd(node.RenewedAt) },
             })),
 
         new ChangeCommand(

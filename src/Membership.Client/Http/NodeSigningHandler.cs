@@ -35,15 +35,21 @@ public sealed class NodeSigningHandler : DelegatingHandler
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(request);
+        await SignAsync(request, cancellationToken).ConfigureAwait(false);
+        return await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Adds the signature, without sending the request.</summary>
+    internal async Task SignAsync(HttpRequestMessage request, CancellationToken cancel)
+    {
         if (request.Content is { } content)
         {
-            var body = await content.ReadAsByteArrayAsync(cancellationToken).ConfigureAwait(false);
+            var body = await content.ReadAsByteArrayAsync(cancel).ConfigureAwait(false);
             Set(request, SignatureBase.DigestHeader, $"sha-256=:{Convert.ToBase64String(SHA256.HashData(body))}:");
         }
 
         if (Certificate is not null) Set(request, SignatureBase.CertificateHeader, Certificate());
         Sign(request);
-        return await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Rejects a synchronous request, which would otherwise leave without a signature.</summary>

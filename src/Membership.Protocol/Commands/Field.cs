@@ -266,6 +266,8 @@ internal static class Field
     public static readonly Field<ImmutableArray<NodeId>> Removed = new("removed", new ListType<NodeId>(FieldTypes.AnyNode), "The nodes that are no longer peers.", "[3]");
     public static readonly Field<long> RemovedAt = new("removed_at", FieldTypes.Seconds, "When the machine departed, in Unix seconds.", "1763900000");
     public static readonly Field<string> Renewal = new("renewal", FieldTypes.Text, "Present when a certificate needs renewal: soon or urgent.", Quoted("soon"));
+    public static readonly Field<long> RenewedAt = new(
+        "renewed_at", FieldTypes.Seconds, "When an ephemeral node last renewed, in Unix seconds. A cluster outage moves it later.", "1763900000");
     public static readonly Field<string> Replica = new("replica", FieldTypes.Text, "The id of the replica.", Quoted("a"));
     public static readonly NamedField Replicas = new("replicas", "The replicas.");
     public static readonly Field<string> RequestId = new(

@@ -41,6 +41,7 @@ internal static class MemberCommands
             OwnExpiresAt = isTemporary ? ownExpiresAt ?? expiresAt : null,
             PublicKey = a.Maybe(Field.PublicKey, m => m.PublicKey),
             ExternalId = a.Maybe(Field.ExternalId, m => m.ExternalId),
+            RenewedAt = a.MaybeTime(Field.RenewedAt, m => m.RenewedAt),
             TagsSetBy = a.Maybe(Field.TagsSetBy, m => m.TagsSetBy),
             ExpirySetBy = a.Maybe(Field.ExpirySetBy, m => m.ExpirySetBy),
             IsSuspended = a.IfTrue(Field.Suspended, m => m.IsSuspended),

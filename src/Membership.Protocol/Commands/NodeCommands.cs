@@ -109,6 +109,7 @@ internal static class NodeCommands
             FormerKeys = a.Maybe(Field.FormerKeys, n => n.FormerKeys.IsEmpty ? null : n.FormerKeys) ?? [],
             ExpiresAt = expiresAt,
             Lifetime = Lifetime(lifetime),
+            RenewedAt = a.MaybeTime(Field.RenewedAt, n => n.RenewedAt),
             LifetimeSetBy = a.Maybe(Field.LifetimeSetBy, n => n.LifetimeSetBy),
             IsSuspended = a.IfTrue(Field.Suspended, n => n.IsSuspended),
         };

@@ -63,6 +63,9 @@ internal static class PeerCommands
                 a.Revision(), isReset, SharedPeers(a.Of(x => x.Value)), page.Take(Field.Removed, p => p.Removed),
                 page.Take(Field.Cursor, p => p.Cursor.ToString()));
             a.IfTrue(Field.More, x => x.Value.IsFollowed);
+
+            // Only a host's route sends this field, so the command's schema omits it.
+            if (a.Message.IsWriting) page.Maybe(Field.LifetimeS, p => p.LifetimeS);
             return update with { IsPartial = isPartial, Self = self };
         },
         CommandOrder.Waiting)

@@ -77,6 +77,7 @@ public sealed record MemberInfo(NodeAddress Address, Role Role, ImmutableArray<s
 {
     private readonly Uncompared<Setter?> _tagsSetBy;
     private readonly Uncompared<Setter?> _expirySetBy;
+    private readonly Uncompared<DateTimeOffset?> _renewedAt;
 
     /// <summary>The member's node id. JSON omits it, because it is part of <see cref="Address"/>.</summary>
     [JsonIgnore]
@@ -102,6 +103,9 @@ public sealed record MemberInfo(NodeAddress Address, Role Role, ImmutableArray<s
 
     /// <summary>The origin of the membership's expiry, or the caller that has removed it. Null and ignored as <see cref="TagsSetBy"/> is.</summary>
     public Setter? ExpirySetBy { get => _expirySetBy.Value; init => _expirySetBy = new(value); }
+
+    /// <summary>The node's <see cref="NodeInfo.RenewedAt"/>, in a list that has a node selection. Otherwise null. Equality ignores it.</summary>
+    public DateTimeOffset? RenewedAt { get => _renewedAt.Value; init => _renewedAt = new(value); }
 
     /// <summary>True when the member is suspended, in this network or with its node. It then has no peers and no rights.</summary>
     public bool IsSuspended { get; init; }

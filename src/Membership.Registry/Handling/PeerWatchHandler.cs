@@ -213,6 +213,9 @@ internal sealed class PeerWatchHandler(
         if (view.Selection.IncludeSelf && consumer.Sample is { IsTaken: false } && !page.IsReset && view.FindSelf() is { } self)
             page = page with { Self = new(self) };
         var expiry = Earlier(view.NextExpiry(now), MemberCondition.NextExpiry(consumer.Conditions, state, now));
+
+        // A machine paces its renewals by this, and so learns of a shorter lease before it lapses.
+        if (consumer.Rendering is not null) page = page with { LifetimeS = state.Tables.Ends.LifetimeOf(view.Selection.Node) };
         return new(page, null) { Networks = view.Networks, NextExpiry = expiry };
     }
 

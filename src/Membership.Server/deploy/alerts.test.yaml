@@ -86,6 +86,8 @@ tests:
       - { series: 'membership_wire_usage{otel_scope_membership_replica_id="a"}', values: "0.85x90" }
       - { series: 'membership_expiry_hold_seconds{otel_scope_membership_replica_id="a"}', values: "86400-60x90" }
       - { series: 'membership_lease_grace_seconds{otel_scope_membership_replica_id="a"}', values: "0x90" }
+      - { series: 'membership_leases{otel_scope_membership_replica_id="a"}', values: "120x90" }
+      - { series: 'membership_leases_overdue{otel_scope_membership_replica_id="a"}', values: "40x90" }
       - { series: 'membership_certificate_remaining_seconds{otel_scope_membership_replica_id="a",membership_certificate="peers"}', values: "600000-60x90" }
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
@@ -103,6 +105,7 @@ tests:
           - { labels: '{alertname="MembershipRoomNearlyFull"}', value: 1 }
           - { labels: '{alertname="MembershipConnectionsNearlyFull"}', value: 1 }
           - { labels: '{alertname="MembershipExpiryDelayed"}', value: 1 }
+          - { labels: '{alertname="MembershipLeasesOverdue"}', value: 1 }
 
   - name: a healthy replica
     interval: 1m
@@ -110,6 +113,8 @@ tests:
       - { series: 'up{job="membership",instance="a:9464"}', values: "1x30" }
       - { series: 'membership_raft_has_leader{otel_scope_membership_cluster_id="ops",otel_scope_membership_replica_id="a"}', values: "1x30" }
       - { series: 'membership_fenced{otel_scope_membership_replica_id="a"}', values: "0x30" }
+      - { series: 'membership_leases{otel_scope_membership_replica_id="a"}', values: "1000x30" }
+      - { series: 'membership_leases_overdue{otel_scope_membership_replica_id="a"}', values: "40x30" }
       - { series: 'membership_invariants_broken{otel_scope_membership_replica_id="a"}', values: "0x30" }
       - { series: 'membership_raft_term{otel_scope_membership_replica_id="a"}', values: "1x10 2x19" }
       - { series: 'membership_apply_lag{otel_scope_membership_replica_id="a"}', values: "3x30" }

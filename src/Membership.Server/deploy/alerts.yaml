@@ -108,6 +108,14 @@ groups:
           summary: Replica {{ $labels.otel_scope_membership_replica_id }} delays the removal of expired records after a gap in cluster time.
           description: Check the clocks of the replicas. The command 'membership health' names the remedy.
 
+      - alert: MembershipLeasesOverdue
+        expr: membership_leases_overdue >= 5 and membership_leases_overdue >= 0.1 * membership_leases
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: Replica {{ $labels.otel_scope_membership_replica_id }} has {{ $value }} nodes that have not renewed for half their lease.
+          description: Check the path from the machines to the hosts, or extend the leases. These nodes are deleted when the other half has passed.
+
       - alert: MembershipCertificateExpires
         expr: membership_certificate_remaining_seconds < 604800
         for: 1h

@@ -35,7 +35,11 @@ internal sealed class CommandEndpoint(IServiceProvider services)
     }
 
     /// <summary>Answers a request that a node has signed for a host's route.</summary>
-    public Task FollowPeersAsync(HttpContext context, PeerRoute route) => _admission.ServeAsync(context, _ => ServeAsync(context, PeerRoute.Command, route));
+    public Task FollowPeersAsync(HttpContext context, PeerRoute route)
+    {
+        context.Response.Headers[Client.HostRoutes.ClusterHeader] = _handlers.Value.Replica.ClusterId;
+        return _admission.ServeAsync(context, _ => ServeAsync(context, PeerRoute.Command, route));
+    }
 
     /// <summary>Answers with the JWKS. The read is stale, so that peers get the keys while the cluster has no leader.</summary>
     public Task PublishKeysAsync(HttpContext context) => _admission.ServeAsync(context, async _ =>

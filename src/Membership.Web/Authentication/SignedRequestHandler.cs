@@ -70,7 +70,11 @@ internal abstract class SignedRequestHandler<TOptions>(IOptionsMonitor<TOptions>
         if (Response.HasStarted || (_refusal is null && Response.StatusCode == StatusCodes.Status302Found)) return;
         Response.StatusCode = _refusal?.Status ?? StatusCodes.Status401Unauthorized;
         if (Response.StatusCode == StatusCodes.Status401Unauthorized) Response.Headers.Append("WWW-Authenticate", Scheme.Name);
-        if (_refusal is not null) await RefusalAnswer.WriteAsync(Context, _refusal);
+        if (_refusal is null) return;
+
+        // A machine adopts this time. The web server would send the system's, which the host's TimeProvider need not follow.
+        if (_refusal.Code.Row().IsAboutClock) Response.Headers.Date = $"{TimeProvider.GetUtcNow():R}";
+        await RefusalAnswer.WriteAsync(Context, _refusal);
     }
 
     /// <summary>Returns the reason to refuse the request; null for none.</summary>

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Options;
 
 namespace Membership.Web.OpenApi;
 
-/// <summary>Adds the enrolment and peer routes to the host's own OpenAPI document, without changing how requests are routed or read.</summary>
+/// <summary>Adds the enrolment, renewal and peer routes to the host's own OpenAPI document, without changing how requests are routed or read.</summary>
 internal static class RouteDescriptions
 {
     // API Explorer skips a plain RequestDelegate. It needs a handler's signature, and a ParameterInfo for each route parameter.
@@ -32,6 +32,12 @@ internal static class RouteDescriptions
     {
         Describe(route, "Streams a node's peers and their changes as server-sent events. The node must sign the request.");
         route.Metadata.Add(new ProducesResponseTypeMetadata(StatusCodes.Status200OK, typeof(string), ["text/event-stream"]));
+    }
+
+    public static void DescribeRenewal(EndpointBuilder route)
+    {
+        Describe(route, "Renews the lease of a node. The node must sign the request.");
+        route.Metadata.Add(new ProducesResponseTypeMetadata(StatusCodes.Status204NoContent, typeof(void)));
     }
 
     private static void Describe(EndpointBuilder route, string summary)

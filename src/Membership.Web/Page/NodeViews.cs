@@ -30,6 +30,9 @@ internal sealed record NodeView(
     /// <summary>The lifetime of an ephemeral node in seconds; 0 for other nodes.</summary>
     public uint LifetimeS { get; init; }
 
+    /// <summary>The last renewal of an ephemeral node in Unix ms; null for other nodes.</summary>
+    public long? RenewedAt { get; init; }
+
     /// <summary>The setter of the lifetime; null when it is unknown or there is none.</summary>
     public string? LifetimeSetBy { get; init; }
 
@@ -57,6 +60,7 @@ internal sealed record NodeView(
         {
             ExpiresAt = node.ExpiresAt,
             LifetimeS = node.LifetimeS,
+            RenewedAt = node.RenewedAt,
             LifetimeSetBy = node.LifetimeSetBy?.ToString(),
             IsSuspended = node.IsSuspended,
             Requests = [.. viewer.ListJoinRequests(node.Id).Answer!.Select(request => JoinRequestView.Of(request, names))],

@@ -47,5 +47,6 @@ function createNode(node) {
 }
 
 const endOf = node => (node.lifetimeS > 0 ? ` · ephemeral, ${duration(node.lifetimeS * 1000)} lease` : "")
+  + (node.renewedAt ? ` · renewed ${moment(node.renewedAt)}` : "")
   + (node.lifetimeSetBy ? ` · lifetime set by ${node.lifetimeSetBy}` : "")
   + (node.expiresAt ? ` · expires ${moment(node.expiresAt)}` : "");

@@ -50,6 +50,9 @@ public sealed record MemberAnswer(NodeAddress Address, Role Role, ImmutableArray
     /// <summary>The external id of the node, empty when it has none; null unless the query has a <see cref="NodeSelection"/>.</summary>
     public string? ExternalId { get; init; }
 
+    /// <summary>The node's <see cref="NodeAnswer.RenewedAt"/>; null unless the query has a <see cref="NodeSelection"/>.</summary>
+    public long? RenewedAt { get; init; }
+
     /// <summary>The time at which the membership or its node expires, in Unix ms; null when neither has an expiry.</summary>
     public long? ExpiresAt { get; init; }
 
@@ -111,6 +114,9 @@ public sealed record NodeAnswer(
 
     /// <summary>The seconds for which a renewal keeps an ephemeral node; 0 for other nodes.</summary>
     public uint LifetimeS { get; init; }
+
+    /// <summary>The last renewal of an ephemeral node in Unix ms, moved later by any time in which leases were paused; null for other nodes.</summary>
+    public long? RenewedAt { get; init; }
 
     /// <summary>For admins: the origin of the lifetime, or the caller that has removed it. Null if it is unknown or there is none.</summary>
     public Setter? LifetimeSetBy { get; init; }

@@ -192,6 +192,9 @@ internal sealed record PeerPage(IReadOnlyList<SharedPeer> Items, ImmutableArray<
     /// <summary>The node itself, if the selection includes it and the page begins a new list; otherwise null.</summary>
     public SharedPeer? Self { get; init; }
 
+    /// <summary>On a host's route: the lifetime of the node's lease in seconds, or 0 for a permanent node. Otherwise null.</summary>
+    public uint? LifetimeS { get; init; }
+
     /// <summary>The nodes of the whole list in ascending order, if peer rules restrict it. Otherwise null, and also if no peer may have changed.</summary>
     public NodeId[]? Seen { get; init; }
 

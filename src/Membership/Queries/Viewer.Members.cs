@@ -141,6 +141,7 @@ public sealed partial class Viewer
             FormerKeys = IsAdmin ? [.. new CredentialRecords(_state).FormerKeys(id, _state.Limits.FormerKeysMax).Select(former => former.Key)] : [],
             ExpiresAt = DateOf(_state.Tables.Ends.EndOf(id)),
             LifetimeS = _state.Tables.Ends.Nodes.TryGetValue(id, out var end) ? end.LifetimeS : 0,
+            RenewedAt = _state.RenewedAt(id),
             LifetimeSetBy = IsAdmin ? Shown(node.LifetimeSetter, isSet: end.LifetimeS > 0) : null,
             IsSuspended = _state.Tables.IsSuspended(id),
         });
@@ -161,7 +162,7 @@ public sealed partial class Viewer
             var end = DateOf(_state.Tables.Ends.EndOf(id));
             var answer = new MemberAnswer(new(NetworkId.Backbone, id), Role.None, [], node.TaskExec, node.RegisteredAt) { ExpiresAt = end };
             if (_state.Tables.IsSuspended(id)) answer = answer with { IsSuspended = true, IsNodeSuspended = true };
-            if (selection is not null) answer = answer with { PublicKey = node.PublicKey, ExternalId = node.ExternalId };
+            if (selection is not null) answer = answer with { PublicKey = node.PublicKey, ExternalId = node.ExternalId, RenewedAt = _state.RenewedAt(id) };
             if (!page.TryAdd(answer, new(id))) break;
         }
 

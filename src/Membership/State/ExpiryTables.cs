@@ -144,6 +144,8 @@ internal struct ExpiryTables
 
     public readonly KeyValuePair<NodeNetworkKey, StoredMemberExpiry>[] CopyMembers() => Members.CopyRange((default, new(new(uint.MaxValue), default)));
 
+    public readonly uint LifetimeOf(NodeId node) => Nodes.TryGetValue(node, out var end) ? end.LifetimeS : 0;
+
     public readonly long EndOf(NodeId node) => Nodes.TryGetValue(node, out var end) ? end.Earlier : Never;
 
     /// <summary>Returns the earlier of the ends of a membership and of its node.</summary>

@@ -43,8 +43,8 @@ public sealed class JoinTests(RunningCluster cluster)
         var ((network, owner), file) = (await cluster.CreateAsync(JoinRule.Invite), cluster.NewPath());
         (await Tool.RunAsync("node", "keygen", file)).Succeeded();
         (await cluster.RunAsync(owner, $"join-key create {network} --enrols")).Failed(ExitCode.Refused, "admin_required");
-        var created = await cluster.RunAsync($"join-key create {network} --enrols --node-lifetime 1h --uses 1");
-        Assert.Equal(("yes", "3600"), (created.Value("enrols"), created.Value("node_lifetime_s")));
+        var created = await cluster.RunAsync($"join-key create {network} --enrols --node-lifetime 1d --uses 1");
+        Assert.Equal(("yes", "86400"), (created.Value("enrols"), created.Value("node_lifetime_s")));
         Assert.True((await cluster.RunAsync($"join-key list {network} -o json")).Document().GetProperty("keys")[0].GetProperty("enrols").GetBoolean());
         string[] enrol = ["node", "enrol", "--join-key-file", cluster.Write(created.Value("key")), "--cluster", RunningCluster.ClusterId, "--endpoints", cluster.EndPoints];
 
@@ -69,6 +69,18 @@ public sealed class JoinTests(RunningCluster cluster)
         var (network, _) = await cluster.CreateAsync();
         var run = await cluster.RunAsync($"join-key create {network} {options}");
         Assert.Equal((ExitCode.Ok, warns), (run.ExitCode, run.Error.StartsWith("warning: a guest can rejoin", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData("--node-lifetime 23h --uses 50", true)]
+    [InlineData("--node-lifetime 1d --uses 50", false)]
+    [InlineData("--node-lifetime 1h", false)]
+    [InlineData("--uses 1", false)]
+    public async Task A_limited_key_with_a_short_lease_gets_a_warning(string options, bool warns)
+    {
+        var (network, _) = await cluster.CreateAsync();
+        var run = await cluster.RunAsync($"join-key create {network} --enrols {options}");
+        Assert.Equal((ExitCode.Ok, warns), (run.ExitCode, run.Error.StartsWith("warning: a machine whose lease lapses", StringComparison.Ordinal)));
     }
 
     [Theory]
@@ -135,6 +147,8 @@ public sealed class JoinTests(RunningCluster cluster)
         Assert.InRange(await HoursAsync(cluster.RunAsync($"node expiry {guest.Id} {DateTime.UtcNow.AddHours(48):s}Z -o json")), 47.9, 48.1);
         Assert.InRange(await HoursAsync(cluster.RunAsync(guest, $"node ephemeral {guest.Id} 2h -o json")), 1.9, 2.1);
         Assert.InRange(await HoursAsync(cluster.RunAsync(guest, $"node renew {guest.Id} -o json")), 1.9, 2.1);
+        var shown = (await cluster.RunAsync($"node get {guest.Id} -o json")).Document();
+        Assert.Equal(7200, shown.GetProperty("expires_at").GetInt64() - shown.GetProperty("renewed_at").GetInt64());
         (await cluster.RunAsync(guest, $"node ephemeral {guest.Id} 5s")).Failed(ExitCode.Refused, "expiry_invalid");
         (await cluster.RunAsync($"node expiry {guest.Id} soon")).Failed(ExitCode.WrongArgument, "wrong_argument");
 

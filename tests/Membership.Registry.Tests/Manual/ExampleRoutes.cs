@@ -63,6 +63,7 @@ internal sealed partial class ExampleRoutes(WebApplication app, HttpClient http,
         var method = HttpMethod.Parse(route.Metadata.GetMetadata<HttpMethodMetadata>()?.HttpMethods[0] ?? "GET");
         var path = route.RoutePattern.RawText!.Replace("{network}", $"{network}").Replace("{name}", NetworkName).Replace("{node}", "2");
         var query = $"?at=192.0.2.9:51820&key={Uri.EscapeDataString($"{enrolment.PublicKey}")}";
+        if (method == HttpMethod.Put) return new(method, path + query) { Content = new StringContent("\"192.0.2.9:51820\"") };
         return new(method, path + query) { Content = method == HttpMethod.Post ? JsonContent.Create(enrolment, BodyJson.Default.Enrolment) : null };
     }
 

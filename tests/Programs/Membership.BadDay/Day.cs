@@ -9,7 +9,9 @@ internal sealed class Day(Site site, int machines, TimeSpan length)
     private const double GrowthMax = 1.15;
     private const int SlowKicksShown = 5;
 
-    private static readonly TimeSpan KickMax = TimeSpan.FromSeconds(2);
+    // The slowest kicks include the GC pauses of the machines' shared process, so the tight limit is for the 99th percentile.
+    private static readonly TimeSpan KickP99Max = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan KickMax = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan SilenceMax = TimeSpan.FromMinutes(2);
 
@@ -115,14 +117,16 @@ internal sealed class Day(Site site, int machines, TimeSpan length)
 
     private void JudgeKicks()
     {
-        foreach (var kicks in _ledger.Kicks.GroupBy(kick => _outages.Exists(outage => kick.KickedAt + KickMax > outage.From && kick.KickedAt < outage.To)))
+        foreach (var kicks in _ledger.Kicks.GroupBy(kick => _outages.Exists(outage => kick.KickedAt + KickP99Max > outage.From && kick.KickedAt < outage.To)))
         {
             var delays = kicks.Select(kick => Math.Max(0, (kick.LastLoss - kick.KickedAt!.Value).TotalSeconds)).Order().ToArray();
+            var p99 = delays[(int)Math.Ceiling(0.99 * delays.Length) - 1];
             var text = $"{delays.Length} kicks while {(kicks.Key ? "a host was down" : "the hosts were up")} left the last list after a median of " +
-                $"{delays[delays.Length / 2]:0.00} s, and at most {delays[^1]:0.00} s.";
+                $"{delays[delays.Length / 2]:0.00} s, a 99th percentile of {p99:0.00} s, and at most {delays[^1]:0.00} s.";
             Console.WriteLine(text);
             foreach (var kick in kicks.OrderByDescending(kick => kick.LastLoss - kick.KickedAt).Take(SlowKicksShown)) Console.WriteLine($"  {Describe(kick)}");
-            if (length >= MeasuredFrom && !kicks.Key && delays[^1] > KickMax.TotalSeconds) _ledger.Faults.Enqueue(text);
+            var isSlow = p99 > KickP99Max.TotalSeconds || delays[^1] > KickMax.TotalSeconds;
+            if (length >= MeasuredFrom && !kicks.Key && isSlow) _ledger.Faults.Enqueue(text);
         }
     }
 

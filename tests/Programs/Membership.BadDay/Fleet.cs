@@ -48,7 +48,7 @@ internal sealed class Fleet(Site site, Ledger ledger, Random random)
         if (machine.Node == 0) return;
         if (choice == 0)
         {
-            await machine.StopAsync();
+            await machine.DisposeAsync();
             machine.Start();
             Count("reboots");
             return;
@@ -58,7 +58,7 @@ internal sealed class Fleet(Site site, Ledger ledger, Random random)
         var departure = ledger.Expect(machine.Node);
         if (choice == 1 && machine.JoinKey == _keys.Ephemeral && mayLetLeasesEnd)
         {
-            await machine.StopAsync();
+            await machine.DisposeAsync();
             Count("ended leases");
         }
         else
@@ -85,16 +85,16 @@ internal sealed class Fleet(Site site, Ledger ledger, Random random)
         var state = (await site.Admin.GetPeersAsync(selection)).Require()
             .ToDictionary(peer => peer.Node.Value, peer => $"PublicKey = {peer.ValueOf("wireguard.key")}\nEndpoint = {peer.ValueOf("wireguard.endpoint")}\n");
         if (state.Count != _running.Count) return $"The network has {state.Count} machines, and {_running.Count} run.";
-        if (_kicked.Find(machine => machine.Peers.Count > 0) is { } kicked) return $"The kicked node {kicked.Node} still has peers.";
+        if (_kicked.Find(machine => machine.PeerCount > 0) is { } kicked) return $"The kicked node {kicked.Node} still has peers.";
         foreach (var machine in _running)
         {
             if (state.GetValueOrDefault(machine.Node) != $"PublicKey = {machine.Tunnel.Key}\nEndpoint = {machine.Tunnel.Endpoint}\n")
                 return $"The state lacks the tunnel of node {machine.Node}.";
 
             // The owner is a peer without a tunnel.
-            if (machine.Peers.Count != state.Count) return $"Node {machine.Node} has {machine.Peers.Count} peers instead of {state.Count}.";
+            if (machine.PeerCount != state.Count) return $"Node {machine.Node} has {machine.PeerCount} peers instead of {state.Count}.";
             var wrong = state.FirstOrDefault(peer =>
-                peer.Key != machine.Node && machine.Peers.GetValueOrDefault(peer.Key)?.Contains(peer.Value, StringComparison.Ordinal) != true);
+                peer.Key != machine.Node && machine.ConfigOf(peer.Key)?.Contains(peer.Value, StringComparison.Ordinal) != true);
             if (wrong.Key != 0) return $"Node {machine.Node} has another configuration for node {wrong.Key} than the state.";
         }
 
@@ -118,9 +118,9 @@ internal sealed class Fleet(Site site, Ledger ledger, Random random)
     {
         (await site.Admin.KickMemberAsync(_network.Id, new(machine.Node))).Require();
         departure.KickedAt = ledger.Now;
-        await WaitAsync(KickedStay, until: () => _isDayOver && machine.Peers.Count == 0);
-        if (site.SilentHost is not null) await WaitAsync(StreamSilenceMax, until: () => machine.Peers.Count == 0);
-        await machine.StopAsync();
+        await WaitAsync(KickedStay, until: () => _isDayOver && machine.PeerCount == 0);
+        if (site.SilentHost is not null) await WaitAsync(StreamSilenceMax, until: () => machine.PeerCount == 0);
+        await machine.DisposeAsync();
         await site.Admin.DeregisterNodeAsync(new(machine.Node));
     }
 

@@ -1,20 +1,23 @@
 using System.Collections;
+using System.Text.Json.Nodes;
+using Membership.Client;
 using Membership.Protocol.Signing;
-using WireGuardAgent;
 
 namespace Membership.BadDay;
 
-/// <summary>A machine with the sample's agent. In place of WireGuard, it records each tunnel that ends.</summary>
-internal sealed class RecordedMachine(Site site, Ledger ledger, string joinKey, TimeSpan clockError) : IMachine
+/// <summary>A machine with the sample agent's requests. In place of WireGuard, it records each tunnel that ends.</summary>
+internal sealed class RecordedMachine(Site site, Ledger ledger, string joinKey, TimeSpan clockError) : IAsyncDisposable
 {
     private const int NodesMax = 1 << 14;
 
-    private readonly Lock _sync = new();
+    // Permanent machines renew as often as leased ones, so that the test sees each machine being served.
+    private static readonly TimeSpan RenewalInterval = TimeSpan.FromSeconds(10);
+
     private readonly NodeKey _key = NodeKey.Create(new byte[NodeKey.SeedBytes]);
     private readonly string _tunnelKey = NewTunnelKey();
     private BitArray _tunnels = new(NodesMax);
-    private Mesh? _saved;
-    private CancellationTokenSource? _stop;
+    private MachineState? _saved;
+    private MachineClient? _client;
     private Task _running = Task.CompletedTask;
     private TimeSpan _connectedAt;
     private TimeSpan _renewedAt;
@@ -25,13 +28,15 @@ internal sealed class RecordedMachine(Site site, Ledger ledger, string joinKey, 
 
     public TimeSpan CreatedAt { get; } = ledger.Now;
 
-    public Tunnel Tunnel => new(_tunnelKey, $"192.0.2.1:{1 + _moves}");
+    public (string Key, string Endpoint) Tunnel => (_tunnelKey, $"192.0.2.1:{1 + _moves}");
 
     /// <summary>The machine's node; 0 before its enrolment.</summary>
-    public uint Node => _saved?.Me.Node.Value ?? 0;
+    public uint Node => _saved?.Node?.Value ?? 0;
 
-    /// <summary>The applied configuration of each peer. Read it only while the network is at rest.</summary>
-    public IReadOnlyDictionary<uint, string> Peers => _saved?.Peers ?? [];
+    public int PeerCount => _saved?.Peers.Count ?? 0;
+
+    /// <summary>Returns the applied configuration of a peer; null for another node.</summary>
+    public string? ConfigOf(uint node) => _saved?.Peers.TryGetValue(new(node), out var peer) is true ? peer.GetProperty("config").GetString() : null;
 
     /// <summary>Returns true when the service has accepted a renewal, and the stream has brought a change, both after this time.</summary>
     public bool IsServedSince(TimeSpan time) => _renewedAt > time && _appliedAt > time;
@@ -39,41 +44,37 @@ internal sealed class RecordedMachine(Site site, Ledger ledger, string joinKey, 
     public void Start()
     {
         // A machine that has just started needs a moment to connect.
-        (_stop, _connectedAt) = (new(), ledger.Now + TimeSpan.FromSeconds(2));
-        _running = RunAsync(_stop.Token);
-    }
-
-    public async Task StopAsync()
-    {
-        if (_stop is not { } stop) return;
-        _stop = null;
-        await stop.CancelAsync();
-        await _running;
-        stop.Dispose();
-    }
-
-    public void Move() => _moves++;
-
-    public Mesh? Load() => _saved is null ? null : _saved with { Peers = new(_saved.Peers) };
-
-    public void Apply(Mesh mesh)
-    {
-        lock (_sync)
+        _connectedAt = ledger.Now + TimeSpan.FromSeconds(2);
+        var connections = new Renewals(site.Connect(), () => _renewedAt = ledger.Now);
+        _client = new(_key, new()
         {
-            var tunnels = new BitArray(NodesMax);
-            foreach (var (node, config) in mesh.Peers) tunnels[(int)node] = config.Length > 0;
-            var lost = new BitArray(tunnels).Not().And(_tunnels);
-            for (var node = lost.HasAnySet() ? 0 : NodesMax; node < NodesMax; node++)
-            {
-                if (lost[node]) ledger.NoteLoss(Node, _connectedAt, (uint)node);
-            }
-
-            (_tunnels, _saved) = (tunnels, mesh);
-            _appliedAt = ledger.Now;
-        }
+            Hosts = [Site.Address],
+            JoinKey = joinKey,
+            Cluster = Site.Cluster,
+            PeersRoute = "networks/{network}/wireguard/peers",
+            SavedState = _saved,
+            RenewalIntervalMax = RenewalInterval,
+            Handler = connections,
+            TimeProvider = new WrongClock(clockError),
+        });
+        Publish();
+        _running = RunAsync(_client, connections);
     }
 
-    public void Report(string problem) => ledger.Reports.AddOrUpdate(problem.Split('.')[0], 1, (_, count) => count + 1);
+    /// <summary>Switches the machine off. It can be started again.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        if (_client is not { } client) return;
+        _client = null;
+        await client.DisposeAsync();
+        await _running;
+    }
+
+    public void Move()
+    {
+        _moves++;
+        Publish();
+    }
 
     private static string NewTunnelKey()
     {
@@ -81,17 +82,30 @@ internal sealed class RecordedMachine(Site site, Ledger ledger, string joinKey, 
         return $"{key.PublicKey}";
     }
 
-    private async Task RunAsync(CancellationToken stop)
+    private void Publish() => _client?.Publish("me/tunnel", new JsonObject { ["key"] = Tunnel.Key, ["endpoint"] = Tunnel.Endpoint });
+
+    private async Task RunAsync(MachineClient client, HttpMessageHandler connections)
     {
-        using var service = new Service(Site.Address, _key, new Renewals(site.Connect(), () => _renewedAt = ledger.Now), new WrongClock(clockError));
-        try
+        using var owned = connections;
+        await foreach (var state in client.ReadChangesAsync())
         {
-            await Task.Run(() => new Agent(service, this, Site.Cluster, joinKey).RunAsync(stop), stop);
+            if (state.Failure is { } failure) ledger.Reports.AddOrUpdate(failure.Message.Split(". ")[0], 1, (_, count) => count + 1);
+            if (state.Peers != _saved?.Peers) Apply(state);
+            _saved = state;
         }
-        catch (Exception e)
+    }
+
+    private void Apply(MachineState state)
+    {
+        var tunnels = new BitArray(NodesMax);
+        foreach (var (node, peer) in state.Peers) tunnels[(int)node.Value] = !peer.GetProperty("config").ValueEquals("");
+        var lost = new BitArray(tunnels).Not().And(_tunnels);
+        for (var node = lost.HasAnySet() ? 0 : NodesMax; node < NodesMax; node++)
         {
-            if (!stop.IsCancellationRequested) ledger.Faults.Enqueue($"The agent of node {Node} has ended: {e}");
+            if (lost[node]) ledger.NoteLoss(Node, _connectedAt, (uint)node);
         }
+
+        (_tunnels, _appliedAt) = (tunnels, ledger.Now);
     }
 
     // Each accepted request renews the lease. A stream does not count, because it is opened only once.

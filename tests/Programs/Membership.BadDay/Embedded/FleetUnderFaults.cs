@@ -29,11 +29,13 @@ internal sealed class FleetUnderFaults(SoakSettings settings, Hosts hosts, LoadB
     private const int StormPerSecond = 1_000;
     private const string OtherEndpoint = "192.0.2.2:51820";
 
-    // The manual requires more than one renewal interval plus the machines' request timeout. A storm can delay a renewal that long on top of a failover.
-    private static readonly TimeSpan Lease = TimeSpan.FromSeconds(32);
-    private static readonly TimeSpan LeaseForStormAndFailover = TimeSpan.FromSeconds(50);
+    private static readonly TimeSpan Lease = TimeSpan.FromHours(1);
+
+    // The machines renew as often as with the shortest lease. That is the test's load, and it makes each gap visible.
     private static readonly TimeSpan RenewalInterval = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan FaultTime = TimeSpan.FromSeconds(30);
+
+    // The sizing guide says that a storm delays renewals by about this much.
+    private static readonly TimeSpan StormDelay = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan HealthCheckDelay = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan RecoveryMax = TimeSpan.FromMinutes(2);
@@ -48,6 +50,9 @@ internal sealed class FleetUnderFaults(SoakSettings settings, Hosts hosts, LoadB
     private readonly ConcurrentQueue<long> _adminWrites = [];
     private StormMachine[] _machines = [];
 
+    // A machine that stays on its connection shows only if the fault outlasts the limit of its gap.
+    private TimeSpan FaultTime => TimeSpan.FromSeconds(settings.KeepAlive ? 70 : 30);
+
     private TimeSpan ElectionTimeout => TimeSpan.FromMilliseconds(2 * settings.ElectionMs * Math.Min(report.PeakStretch, StretchForPausesMax));
 
     public async Task PlayAsync()
@@ -56,7 +61,7 @@ internal sealed class FleetUnderFaults(SoakSettings settings, Hosts hosts, LoadB
         using var injector = new HostFaults(hosts);
         using var stop = new CancellationTokenSource();
         await _fleets.StartClusterAsync();
-        _machines = await _fleets.CreateAsync(settings.FaultNodes, faults.Contains(Fault.StormAndInbound) ? LeaseForStormAndFailover : Lease);
+        _machines = await _fleets.CreateAsync(settings.FaultNodes, Lease);
         ConcurrentQueue<Task> running = new([WriteAsAdminAsync(stop.Token)]);
         try
         {
@@ -81,6 +86,21 @@ internal sealed class FleetUnderFaults(SoakSettings settings, Hosts hosts, LoadB
         _ => 2 * ElectionTimeout,
     };
 
+    // A machine waits for its turn and for the fault. Its last attempt during the fault can then time out, and is followed by one backoff.
+    private TimeSpan RenewalGapMax(Fault fault) => RenewalInterval + DelayOf(fault) + LoadBalancer.RequestTimeout + StormMachine.LongestPause;
+
+    private TimeSpan DelayOf(Fault fault) => fault switch
+    {
+        Fault.Latency or Fault.SlowFollower => TimeSpan.Zero,
+        Fault.Storm or Fault.Republish => StormDelay,
+        Fault.Inbound or Fault.Outbound => Longer(HealthCheckDelay, FailoverMax(fault)),
+        Fault.StormAndInbound => Longer(HealthCheckDelay, FailoverMax(fault)) + StormDelay,
+        Fault.Paused => Downtime,
+        _ => FailoverMax(fault),
+    };
+
+    private static TimeSpan Longer(TimeSpan one, TimeSpan other) => one > other ? one : other;
+
     private async Task RollOutAsync(ConcurrentQueue<Task> running, CancellationToken stop)
     {
         using var joining = new CancellationTokenSource(2 * RecoveryMax);
@@ -103,6 +123,9 @@ internal sealed class FleetUnderFaults(SoakSettings settings, Hosts hosts, LoadB
         var gap = writes.Zip(writes.Skip(1), Stopwatch.GetElapsedTime).Max();
         Console.WriteLine($"{fault}: the longest time without an admin write was {gap.TotalSeconds:0.0} s.");
         if (gap > FailoverMax(fault) + Tolerance) report.Fail("admin writes did not resume in time");
+
+        Console.WriteLine($"{fault}: the limit between two renewals of a machine is {RenewalGapMax(fault).TotalSeconds:0.0} s.");
+        if (report.LongestRenewalGap > RenewalGapMax(fault)) report.Fail("a machine could not renew for too long");
 
         var shed = report.CountRetries("renewal", $"503 {Code.Overloaded.ToName()}");
         var isHealthy = fault is Fault.Latency or Fault.SlowFollower or Fault.SlowDisks;
@@ -146,7 +169,7 @@ internal sealed class FleetUnderFaults(SoakSettings settings, Hosts hosts, LoadB
 
     private async Task StormAsync(Func<Task> meanwhile)
     {
-        var newcomers = await _fleets.CreateAsync(StormMachines, TimeSpan.FromHours(1));
+        var newcomers = await _fleets.CreateAsync(StormMachines, Lease);
         using var stop = new CancellationTokenSource(2 * RecoveryMax);
         var boots = await Fleets.ArriveAsync(newcomers, StormPerSecond, stop.Token);
         await meanwhile();

@@ -30,6 +30,13 @@ internal sealed class HostFaults(Hosts hosts) : IDisposable
     /// <summary>Drops the host's packets to the other replication ports. The other hosts' connections to it still work.</summary>
     public Task DropOutboundAsync(HostProcess host) => FilterAsync($"meta skgid {hosts.GroupOf(host)} tcp dport {PortsOf(hosts.All.Except([host]))} drop");
 
+    /// <summary>Restarts the host with a clock that is five minutes fast.</summary>
+    public Task SkewClockAsync(HostProcess host)
+    {
+        _repairs.Add(() => hosts.RestartAsync(host, clockError: default));
+        return hosts.RestartAsync(host, TimeSpan.FromMinutes(5));
+    }
+
     /// <summary>Keeps new requests from the host, as a load balancer's health check does.</summary>
     public Task TakeOutOfServiceAsync(HostProcess host)
     {

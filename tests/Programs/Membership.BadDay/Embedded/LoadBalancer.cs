@@ -14,7 +14,8 @@ namespace Membership.BadDay.Embedded;
 internal sealed class LoadBalancer(Hosts hosts, bool isOpenLoop) : IDisposable
 {
     // Well above a failover, and below the 30 s for which a host retries a throttled call.
-    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(20);
+    public static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(20);
+
     private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(25);
     private static readonly Uri SharedAddress = new("http://localhost/");
     private static readonly HttpRequestOptionsKey<IPAddress> SourceOption = new("source");
@@ -53,15 +54,15 @@ internal sealed class LoadBalancer(Hosts hosts, bool isOpenLoop) : IDisposable
         foreach (var sockets in _socketsOfSource.Values.Append(_sockets)) sockets.Dispose();
     }
 
-    private static ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancel) =>
-        ConnectAsync(context, context.DnsEndPoint.Port, cancel);
+    /// <summary>Returns the loopback address of a sender.</summary>
+    public static IPAddress AddressOf(int source) => new([127, (byte)(1 + (source >> 16)), (byte)(source >> 8), (byte)source]);
 
-    private static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, int port, CancellationToken cancel)
+    public static async ValueTask<Stream> ConnectAsync(IPAddress? source, int port, CancellationToken cancel)
     {
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
-            if (context.InitialRequestMessage.Options.TryGetValue(SourceOption, out var source)) socket.Bind(new IPEndPoint(source, 0));
+            if (source is not null) socket.Bind(new IPEndPoint(source, 0));
             await socket.ConnectAsync(IPAddress.Loopback, port, cancel);
             return new NetworkStream(socket, ownsSocket: true);
         }
@@ -71,6 +72,12 @@ internal sealed class LoadBalancer(Hosts hosts, bool isOpenLoop) : IDisposable
             throw;
         }
     }
+
+    private static ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancel) =>
+        ConnectAsync(SourceOf(context), context.DnsEndPoint.Port, cancel);
+
+    private static IPAddress? SourceOf(SocketsHttpConnectionContext context) =>
+        context.InitialRequestMessage.Options.TryGetValue(SourceOption, out var source) ? source : null;
 
     private static async Task DrainAsync(HttpContent content, Action onOpen, CancellationToken stop)
     {
@@ -115,7 +122,7 @@ internal sealed class LoadBalancer(Hosts hosts, bool isOpenLoop) : IDisposable
     {
         UseProxy = false,
         MaxResponseDrainSize = 0,
-        ConnectCallback = async (context, cancel) => await ConnectAsync(context, (await ChooseHostAsync()).Host.Http.Port, cancel),
+        ConnectCallback = async (context, cancel) => await ConnectAsync(SourceOf(context), (await ChooseHostAsync()).Host.Http.Port, cancel),
     });
 
     private HttpRequestMessage CreateRequest(Uri server, Call call)
@@ -125,7 +132,7 @@ internal sealed class LoadBalancer(Hosts hosts, bool isOpenLoop) : IDisposable
         if (call.Body is not null) request.Content = JsonContent.Create(call.Body());
         if (BindsSources)
         {
-            request.Options.Set(SourceOption, new([127, (byte)(1 + (call.Source >> 16)), (byte)(call.Source >> 8), (byte)call.Source]));
+            request.Options.Set(SourceOption, AddressOf(call.Source));
             return request;
         }
 

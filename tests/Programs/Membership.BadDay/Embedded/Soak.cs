@@ -40,7 +40,8 @@ internal sealed class Soak(SoakSettings settings, Hosts hosts, LoadBalancer bala
             using var report = new SoakReport(settings, hosts);
             try
             {
-                if (settings.HasFaults) await new FleetUnderFaults(settings, hosts, balancer, report).PlayAsync();
+                if (settings.Clients is not null) await RunClientsAsync(settings, hosts, proxy?.Address, report);
+                else if (settings.HasFaults) await new FleetUnderFaults(settings, hosts, balancer, report).PlayAsync();
                 else if (isStorm) await new Storm(settings, hosts, balancer, report).PlayAsync();
                 else await new Soak(settings, hosts, balancer, report).PlayAsync();
             }
@@ -59,6 +60,14 @@ internal sealed class Soak(SoakSettings settings, Hosts hosts, LoadBalancer bala
 
         folder.Delete(recursive: true);
         return true;
+    }
+
+    private static async Task RunClientsAsync(SoakSettings settings, Hosts hosts, Uri? proxy, SoakReport report)
+    {
+        await Task.WhenAll(hosts.All.Select(host => hosts.StartAsync(host, bootstrap: true)));
+        await using var fleet = new ClientFleet(hosts, proxy);
+        await fleet.CreateAsync(settings.FaultNodes, await OtherCallers.RegisterAsync(hosts.Admin, 1));
+        await (settings.Clients == ClientTest.Idle ? new IdleFleet(hosts, fleet, report).PlayAsync() : new ClientsUnderFaults(hosts, fleet, report).PlayAsync());
     }
 
     private async Task PlayAsync()

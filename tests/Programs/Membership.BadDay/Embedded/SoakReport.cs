@@ -22,6 +22,9 @@ internal sealed class SoakReport(SoakSettings settings, Hosts hosts) : IDisposab
     /// <summary>The largest factor by which a host has extended its timeouts in the current phase.</summary>
     public long PeakStretch => Math.Max(1, Peak(sample => sample.Stretch));
 
+    /// <summary>The longest time between two successful renewals of a machine in the current phase.</summary>
+    public TimeSpan LongestRenewalGap => _renewalGaps.DefaultIfEmpty().Max();
+
     public void Fail(string failure)
     {
         HasFailed = true;
@@ -47,7 +50,7 @@ internal sealed class SoakReport(SoakSettings settings, Hosts hosts) : IDisposab
         return response;
     }
 
-    /// <summary>Records the time between two successful renewals of a machine. The longest one shows how close a phase came to losing a node.</summary>
+    /// <summary>Records the time between two successful renewals of a machine.</summary>
     public void RecordRenewalGap(TimeSpan gap) => _renewalGaps.Enqueue(gap);
 
     /// <summary>Returns how often the current phase has retried such a request after this error.</summary>
@@ -78,7 +81,7 @@ internal sealed class SoakReport(SoakSettings settings, Hosts hosts) : IDisposab
             + $"{usage.AllocatedPerRequest >> 10,4} KiB each; peaks: resident {usage.ResidentMiB} MiB, "
             + $"state {Peak(sample => sample.StatePercent)} %, deduplication {Peak(sample => sample.DeduplicationPercent)} %; "
             + $"all hosts: CPU {Growth(sample => sample.CpuMs) / 1000} s, GC pauses {Growth(sample => sample.GcPauseMs) / 1000} s, elections {elections}");
-        if (!_renewalGaps.IsEmpty) Console.WriteLine($"  at most {_renewalGaps.Max().TotalSeconds:0.0} s between two renewals of a machine");
+        if (!_renewalGaps.IsEmpty) Console.WriteLine($"  at most {LongestRenewalGap.TotalSeconds:0.0} s between two renewals of a machine");
         _renewalGaps.Clear();
         foreach (var (error, count) in _retries) Console.WriteLine($"  retried {count} times: {error}");
         _retries.Clear();

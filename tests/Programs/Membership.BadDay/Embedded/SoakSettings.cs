@@ -2,6 +2,12 @@ using Microsoft.Extensions.Configuration;
 
 namespace Membership.BadDay.Embedded;
 
+internal enum ClientTest
+{
+    Faults,
+    Idle,
+}
+
 /// <summary>The size of a soak test. Each property is also a flag, such as <c>--Nodes=1000</c>.</summary>
 internal sealed record SoakSettings
 {
@@ -57,7 +63,10 @@ internal sealed record SoakSettings
     /// <summary>Whether the hosts in the combined fleet test see two CPUs and use the server GC, instead of one CPU and the workstation GC.</summary>
     public bool ServerGc { get; set; }
 
-    public bool HasFaults => Faults is not null;
+    /// <summary>Runs <see cref="FaultNodes"/> machine clients instead, on the hosts of the combined fleet test.</summary>
+    public ClientTest? Clients { get; set; }
+
+    public bool HasFaults => Faults is not null || Clients is not null;
 
     public TimeSpan Lease => TimeSpan.FromSeconds(LeaseSeconds);
 

@@ -5,13 +5,13 @@ using Membership.Protocol.Signing;
 
 namespace Membership.BadDay.Embedded;
 
-/// <summary>A machine with the sample agent's requests and backoff.</summary>
+/// <summary>A machine with the machine client's requests and backoff, whose single requests the test can observe.</summary>
 internal sealed class StormMachine(int number, string joinKey, SoakSettings settings, Hosts hosts, LoadBalancer balancer, SoakReport report)
 {
     private const string Endpoint = "192.0.2.1:51820";
 
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(8);
+    public static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(8);
 
     private bool _isLost;
     private long? _confirmedAt;

@@ -1,0 +1,140 @@
+using System.Net;
+using System.Net.Http.Json;
+using System.Net.ServerSentEvents;
+using System.Text;
+using System.Text.Json;
+using Membership.Protocol.Signing;
+
+namespace Membership.Client;
+
+/// <summary>Makes one attempt at a host's route. A failed attempt throws, and leaves the host unless another one would respond the same. Thread-safe.</summary>
+internal sealed class HostRoutes(NodeKey key, MachineClientOptions options, HostHandler hosts)
+{
+    /// <summary>The header in which the enrolment and peer routes name their cluster.</summary>
+    public const string ClusterHeader = "Membership-Cluster";
+
+    /// <summary>The key in <see cref="Exception.Data"/> for the delay that the host has asked for.</summary>
+    public const string RetryAfter = "Retry-After";
+
+    // Hosts of version 1.0.0 send no header, and name their cluster only after this text.
+    private const string ClusterInDetail = "the proof must be for cluster ";
+
+    // The host sends an event about every 10 s. A longer silence means that the connection is broken.
+    private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(25);
+
+    // When a whole fleet connects at once, its TLS handshakes queue up. With a shorter limit, the machines would abandon and repeat them without end.
+    private static readonly TimeSpan ResponseMax = TimeSpan.FromSeconds(20);
+
+    private volatile string _cluster = options.Cluster ?? "";
+
+    private delegate Task<T> Reader<T>(HttpResponseMessage response, CancellationTokenSource timeout, CancellationToken cancel);
+
+    /// <summary>Returns true when the host would reject the same request again.</summary>
+    public static bool IsLasting(Exception failure) => failure switch
+    {
+        MembershipRequestException rejected => !rejected.Code.Row().IsAboutClock && rejected.Code.Row().HttpStatus is < 500 and not 429,
+        HttpRequestException { StatusCode: HttpStatusCode.Forbidden } => true,
+        _ => false,
+    };
+
+    /// <summary>Returns the host's response. After a rejection for the cluster id, it signs again for the id that the host has named.</summary>
+    public async Task<JsonElement> EnrolAsync(CancellationToken stop)
+    {
+        var cluster = _cluster;
+        try
+        {
+            return await EnrolAsync(cluster, stop).ConfigureAwait(false);
+        }
+        catch (MembershipRequestException e) when (e.Code is Code.SignatureInvalid)
+        {
+            if (e.Detail?.Split(ClusterInDetail) is [_, var named]) _cluster = named;
+            if (_cluster == cluster) throw;
+            return await EnrolAsync(_cluster, stop).ConfigureAwait(false);
+        }
+    }
+
+    public Task RenewAsync(MachineState state, CancellationToken stop) =>
+        CallAsync(HttpMethod.Post, options.RenewalRoute, content: null, state, IgnoreAsync, stop);
+
+    public async Task PublishAsync(string route, string json, MachineState state, CancellationToken stop)
+    {
+        using var content = new StringContent(json, Encoding.UTF8, "application/json");
+        await CallAsync(HttpMethod.Put, route, content, state, IgnoreAsync, stop).ConfigureAwait(false);
+    }
+
+    /// <summary>Passes on each page with the id of its cluster, until the stream fails.</summary>
+    public Task FollowAsync(MachineState state, Action<JsonElement, string> accept, CancellationToken stop) =>
+        CallAsync<bool>(HttpMethod.Get, options.PeersRoute, content: null, state, async (response, timeout, cancel) =>
+        {
+            var cluster = ClusterOf(response) ?? _cluster;
+            var body = await response.Content.ReadAsStreamAsync(cancel).ConfigureAwait(false);
+            await foreach (var item in SseParser.Create(body, static (_, data) => JsonElement.Parse(data)).EnumerateAsync(cancel).ConfigureAwait(false))
+            {
+                timeout.CancelAfter(SilenceMax);
+                if (HostJson.FindRejection(item.Data) is { } rejection) throw new MembershipRequestException(rejection, requestId: null);
+                accept(item.Data, cluster);
+            }
+
+            throw new IOException("The host has closed the peer stream.");
+        }, stop);
+
+    private static Task<bool> IgnoreAsync(HttpResponseMessage response, CancellationTokenSource timeout, CancellationToken cancel) => Task.FromResult(true);
+
+    private static string? ClusterOf(HttpResponseMessage response) => response.Headers.TryGetValues(ClusterHeader, out var ids) ? ids.First() : null;
+
+    private static string Fill(string route, string name, MachineState? state)
+    {
+        if (!route.Contains($"{{{name}}}", StringComparison.Ordinal)) return route;
+        var id = HostJson.FindId(state?.Enrolment, name) ?? throw new JsonException($"The route {route} needs the property '{name}' in the enrolment response.");
+        return route.Replace($"{{{name}}}", $"{id}", StringComparison.Ordinal);
+    }
+
+    // The host does not know the key yet, and would count a request signature as a refused credential.
+    private async Task<JsonElement> EnrolAsync(string cluster, CancellationToken stop)
+    {
+        var now = hosts.Now > DateTimeOffset.UnixEpoch ? hosts.Now : DateTimeOffset.UnixEpoch;
+        using var content = JsonContent.Create(Enrolment.Create(key, options.JoinKey, cluster, now), MachineJson.Default.Enrolment);
+        return await CallAsync(HttpMethod.Post, options.EnrolmentRoute, content, signer: null, ReadAsync, stop).ConfigureAwait(false);
+
+        static async Task<JsonElement> ReadAsync(HttpResponseMessage response, CancellationTokenSource timeout, CancellationToken cancel) =>
+            HostJson.Parse(await response.Content.ReadAsStringAsync(cancel).ConfigureAwait(false));
+    }
+
+    private async Task<T> CallAsync<T>(HttpMethod method, string route, HttpContent? content, MachineState? signer, Reader<T> read, CancellationToken stop)
+    {
+        var host = hosts.Current;
+        var path = Fill(Fill(route.TrimStart('/'), "network", signer), "node", signer);
+
+        // If the host offers HTTP/2, the stream and all other requests share one connection.
+        using var request = new HttpRequestMessage(method, new Uri(host, path)) { Content = content, Version = HttpVersion.Version20 };
+
+        // With the cursor, an unrelated registry responds to any signed request with wrong_cluster, instead of claiming that the node is gone.
+        if (signer?.Cursor is { } cursor) request.Headers.TryAddWithoutValidation("Last-Event-ID", cursor);
+        using var timeout = new CancellationTokenSource(ResponseMax, options.TimeProvider);
+        using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop, timeout.Token);
+        HttpStatusCode? status = null;
+        try
+        {
+            using var response = await hosts.SendToHostAsync(request, isSigned: signer is not null, ends.Token).ConfigureAwait(false);
+            status = response.StatusCode;
+            _cluster = ClusterOf(response) ?? _cluster;
+            if (!response.IsSuccessStatusCode) throw await DescribeAsync(request, response, ends.Token).ConfigureAwait(false);
+            return await read(response, timeout, ends.Token).ConfigureAwait(false);
+        }
+        catch (Exception e) when (!stop.IsCancellationRequested)
+        {
+            if (status is not (HttpStatusCode.Forbidden or HttpStatusCode.TooManyRequests)) hosts.Leave(host);
+            if (e is OperationCanceledException) throw new TimeoutException($"Timed out waiting for {request.RequestUri}.", e);
+            throw;
+        }
+    }
+
+    private async Task<Exception> DescribeAsync(HttpRequestMessage request, HttpResponseMessage response, CancellationToken cancel)
+    {
+        Exception error = await HostHandler.ReadRejectionAsync(response, cancel).ConfigureAwait(false) is { } rejection
+            ? new MembershipRequestException(rejection, requestId: null)
+            : new HttpRequestException($"{request.RequestUri} responded with {(int)response.StatusCode}.", inner: null, response.StatusCode);
+        if (response.Headers.RetryAfter is { } retry) error.Data[RetryAfter] = retry.Delta ?? (retry.Date - (response.Headers.Date ?? hosts.Now));
+        return error;
+    }
+}

@@ -1,0 +1,177 @@
+using Microsoft.Extensions.Logging;
+
+namespace Membership.Client;
+
+/// <summary>The background tasks of a <see cref="MachineClient"/>. Each retries on its own, so that a rejected one cannot hold up the others.</summary>
+internal sealed partial class MachineTasks(MachineClientOptions options, HostRoutes routes, Watched<MachineStage> stage, CancellationToken stop)
+{
+    private const int RenewalsPerLifetime = 3;
+    private const double JitterMax = 0.25;
+
+    private static readonly TimeSpan ShortestLifetime = TimeSpan.FromSeconds(Limits.Production.EphemeralLifetimeMinS);
+    private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(8);
+
+    // A proxy's maintenance page may ask for hours.
+    private static readonly TimeSpan RetryAfterMax = TimeSpan.FromMinutes(1);
+
+    private TimeProvider Time => options.TimeProvider;
+
+    /// <summary>Enrols, follows the peers and renews the lease, until the client is disposed.</summary>
+    public Task RunAsync() => Task.WhenAll(
+        RepeatAsync(MachineStage.Following, FollowAsync),
+        RepeatAsync(MachineStage.Renewing, RenewAsync),
+        RepeatAsync("Presenting the join key", PresentKeyAsync));
+
+    /// <summary>Sends each new value of a route, and the latest one again when the registry may have lost it.</summary>
+    public Task PublishAsync(string route) => RepeatAsync($"Publishing to {route}", async succeeded =>
+    {
+        for ((string, int) sent = default; ; succeeded())
+        {
+            var now = await stage.WaitAsync(next => next.Access is not null && (next.Values[route], next.Generation) != sent, stop).ConfigureAwait(false);
+            await AsNodeAsync(now, routes.PublishAsync(route, now.Values[route], now.State, stop)).ConfigureAwait(false);
+            sent = (now.Values[route], now.Generation);
+        }
+    });
+
+    [LoggerMessage(400, LogLevel.Warning, "{Task} failed, and will be retried: {Problem}")]
+    private static partial void LogFailure(ILogger logger, string task, string problem);
+
+    [LoggerMessage(401, LogLevel.Warning, "The join key was rejected. The machine stays a member on its former terms: {Problem}")]
+    private static partial void LogRejectedKey(ILogger logger, string problem);
+
+    private async Task RepeatAsync(string task, Func<Action, Task> run)
+    {
+        var first = new BackOff(PauseMin, PauseMax, Time);
+        var backOff = first;
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        while (!stop.IsCancellationRequested)
+        {
+            try
+            {
+                await run(Succeeded).ConfigureAwait(false);
+            }
+            catch (Exception) when (stop.IsCancellationRequested)
+            {
+                return;
+            }
+            catch (Exception e)
+            {
+                // While the machine has no access, only its enrolment matters.
+                stage.Update(now => now.Access is null && task != MachineStage.Following ? now : now.With(task, e));
+                if (options.Logger is { } logger) LogFailure(logger, task, e.Message);
+                var demanded = e.Data[HostRoutes.RetryAfter] as TimeSpan? ?? TimeSpan.Zero;
+                await backOff.PauseAsync(stop, demanded < RetryAfterMax ? demanded : RetryAfterMax);
+            }
+        }
+
+        void Succeeded()
+        {
+            backOff = first;
+            stage.Update(now => now.State.Failure is null ? now : now.With(task, failure: null));
+        }
+    }
+
+    private async Task EnrolAsync()
+    {
+        var sentAt = Time.GetTimestamp();
+        var response = await routes.EnrolAsync(stop).ConfigureAwait(false);
+        stage.Update(now => now.Enrolled(response, sentAt));
+    }
+
+    // It returns when another task has ended the access, or has enrolled the machine in another network.
+    private async Task FollowAsync(Action succeeded)
+    {
+        if (stage.Value.Access is null) await EnrolAsync().ConfigureAwait(false);
+        var start = stage.Value;
+        if (start.Access is null) return;
+        var list = new PeerPages(start.State, options.IdOfPeer);
+        using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var stream = routes.FollowAsync(start.State, (page, cluster) =>
+        {
+            if (!list.Add(page)) return;
+            UpdateFor(start, now => now.Listed(list, cluster));
+            succeeded();
+        }, ends.Token);
+        await Task.WhenAny(stream, stage.WaitAsync(now => now.Access != start.Access, ends.Token)).ConfigureAwait(false);
+        var isReplaced = !stream.IsCompleted;
+        await ends.CancelAsync().ConfigureAwait(false);
+        try
+        {
+            await stream.ConfigureAwait(isReplaced ? ConfigureAwaitOptions.SuppressThrowing : ConfigureAwaitOptions.None);
+        }
+        catch (Exception e)
+        {
+            UpdateFor(start, now => now.Rejected(e));
+            throw;
+        }
+    }
+
+    // A member presents its join key after each start, so that a new key takes effect, and after a restore, to learn its node id.
+    private async Task PresentKeyAsync(Action succeeded)
+    {
+        await stage.WaitAsync(static next => next is { HasPresentedKey: false, Access: not null, IsOwnRegistry: true }, stop).ConfigureAwait(false);
+        try
+        {
+            await EnrolAsync().ConfigureAwait(false);
+        }
+        catch (Exception e) when (HostRoutes.IsLasting(e))
+        {
+            stage.Update(static now => now with { HasPresentedKey = true });
+            if (options.Logger is { } logger) LogRejectedKey(logger, e.Message);
+        }
+
+        succeeded();
+    }
+
+    private async Task RenewAsync(Action succeeded)
+    {
+        await WaitUntilDueAsync().ConfigureAwait(false);
+        var now = await stage.WaitAsync(static next => next.Access is not null, stop).ConfigureAwait(false);
+        var sentAt = Time.GetTimestamp();
+
+        // A retry must not wait for another interval.
+        stage.Update(static next => next with { RenewedAt = null });
+        await AsNodeAsync(now, routes.RenewAsync(now.State, stop)).ConfigureAwait(false);
+        stage.Update(next => next with { RenewedAt = sentAt });
+        succeeded();
+    }
+
+    // Each page of the stream has the lifetime. So a lease that an admin has just shortened is known within 10 s, well before its first 30 s are over.
+    private async Task WaitUntilDueAsync()
+    {
+        var share = 1 - (JitterMax * Random.Shared.NextDouble());
+        while (await stage.WaitAsync(static next => next.Access is not null, stop).ConfigureAwait(false) is { RenewedAt: { } renewedAt } now)
+        {
+            var left = (IntervalFor(now.Lifetime) * share) - Time.GetElapsedTime(renewedAt);
+            if (left <= TimeSpan.Zero) return;
+            using var due = new CancellationTokenSource(left, Time);
+            using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop, due.Token);
+            Task changed = stage.WaitAsync(next => (next.Lifetime, next.RenewedAt) != (now.Lifetime, renewedAt), ends.Token);
+            await changed.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (changed.IsCanceled) return;
+        }
+    }
+
+    private TimeSpan IntervalFor(TimeSpan? lifetime)
+    {
+        var interval = (lifetime ?? ShortestLifetime) / RenewalsPerLifetime;
+        return interval == TimeSpan.Zero || interval > options.RenewalIntervalMax ? options.RenewalIntervalMax : interval;
+    }
+
+    // Only these two codes are certainly about the signer. On the host's own route, not_a_member may be about any node or network.
+    private async Task AsNodeAsync(MachineStage sender, Task request)
+    {
+        try
+        {
+            await request.ConfigureAwait(false);
+        }
+        catch (MembershipRequestException e) when (e.Code is Code.UnknownSigner or Code.StaleCredential)
+        {
+            UpdateFor(sender, now => now.Rejected(e));
+            throw;
+        }
+    }
+
+    private void UpdateFor(MachineStage sender, Func<MachineStage, MachineStage> change) => stage.Update(now => now.Access == sender.Access ? change(now) : now);
+}

@@ -1,0 +1,186 @@
+using System.Collections.Concurrent;
+using System.IO.Pipelines;
+using System.Net;
+using System.Net.Http.Json;
+using System.Text;
+using Membership.Client;
+using Membership.Protocol.Signing;
+
+namespace Membership.Registry.Tests.Machines;
+
+/// <summary>When the machine client sends which request, on virtual time against a scripted host.</summary>
+public sealed class MachinePaceTests : IDisposable
+{
+    private const string Renewal = "/me/renewal";
+
+    private readonly NodeKey _key = Handlers.TestNode.NewKey();
+    private readonly ScriptedHost _host = new();
+
+    public void Dispose()
+    {
+        _key.Dispose();
+        _host.Dispose();
+    }
+
+    [Theory]
+    [InlineData(null, 10)]
+    [InlineData(30, 10)]
+    [InlineData(600, 200)]
+    [InlineData(86_400, 300)]
+    [InlineData(0, 300)]
+    public async Task It_renews_three_times_per_lifetime_and_at_least_every_five_minutes(int? lifetime, int interval)
+    {
+        _host.Lifetime = lifetime;
+        await using var machine = await StartAsync();
+
+        await PassAsync(machine, (interval * 0.75) - 0.1);
+        Assert.Equal(0, _host.Count(Renewal));
+        await PassAsync(machine, (interval * 0.25) + 0.2);
+        await Wait.UntilAsync(() => _host.Count(Renewal) == 1, "the first renewal");
+        await PassAsync(machine, interval);
+        await Wait.UntilAsync(() => _host.Count(Renewal) == 2, "the second renewal");
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(86_400)]
+    public async Task It_renews_as_soon_as_it_learns_of_a_short_lease(int former)
+    {
+        _host.Lifetime = former;
+        await using var machine = await StartAsync();
+        await PassAsync(machine, 100);
+
+        _host.Lifetime = 30;
+        await _host.SendPageAsync();
+
+        await Wait.UntilAsync(() => _host.Count(Renewal) == 1, "the renewal");
+    }
+
+    [Fact]
+    public async Task It_publishes_a_change_at_once_and_renews_while_the_host_rejects_another_value()
+    {
+        _host.Reject = request => request.RequestUri!.AbsolutePath == "/bad" ? new(HttpStatusCode.BadRequest) : null;
+        await using var machine = await StartAsync();
+
+        machine.Publish("bad", "x");
+        foreach (var (value, count) in new[] { ("1", 1), ("1", 1), ("2", 2) })
+        {
+            machine.Publish("nodes/{node}", value);
+            await Wait.UntilAsync(() => _host.Count("/nodes/7") == count, "the publication");
+        }
+
+        await PassAsync(machine, 10);
+        await Wait.UntilAsync(() => _host.Count(Renewal) == 1, "the renewal");
+        Assert.True(machine.Current is { IsCurrent: true, Failure: HttpRequestException { StatusCode: HttpStatusCode.BadRequest } });
+    }
+
+    [Theory]
+    [InlineData(30, 30)]
+    [InlineData(7200, 60)]
+    public async Task It_honours_Retry_After_up_to_a_minute(int demanded, int expected)
+    {
+        _host.Reject = _ => new(HttpStatusCode.ServiceUnavailable) { Headers = { RetryAfter = new(TimeSpan.FromSeconds(demanded)) } };
+        await using var machine = Start();
+
+        await _host.Time.RunUntilAsync(() => _host.Count("/enrol") >= 2, TimeSpan.FromSeconds(1), "the retry");
+
+        Assert.InRange((_host.Requests.ElementAt(1).At - _host.Requests.First().At).TotalSeconds, expected, 3600);
+    }
+
+    [Fact]
+    public async Task It_leaves_a_silent_host_with_its_peers_and_resumes_at_the_other()
+    {
+        await using var machine = await StartAsync();
+        var cursor = machine.Current.Cursor;
+
+        await _host.Time.RunUntilAsync(() => _host.Count("/peers") >= 2, TimeSpan.FromSeconds(1), "a new stream");
+
+        var streams = _host.Requests.Where(request => request.Uri.AbsolutePath == "/peers").ToList();
+        Assert.NotEqual(streams[0].Uri.Host, streams[1].Uri.Host);
+        Assert.Equal(cursor, streams[1].Cursor);
+        Assert.Single(machine.Current.Peers);
+    }
+
+    [Fact]
+    public async Task A_partial_list_changes_nothing_and_a_rejected_renewal_ends_the_access()
+    {
+        await using var machine = await StartAsync();
+        await _host.SendAsync("""{"reset":true,"partial":true,"peers":[{"node":8}],"removed":[],"cursor":"half"}""");
+        await _host.SendAsync("""{"peers":[{"Node":"9"}],"removed":[],"cursor":"whole"}""");
+        Assert.Equal([8u, 9u], (await machine.ReadChangesAsync().FirstAsync(state => state.Peers.Keys.First().Value != 1)).Peers.Keys.Select(id => id.Value));
+
+        _host.Reject = _ => new(HttpStatusCode.Unauthorized) { Content = JsonContent.Create(new { code = "unknown_signer" }) };
+        _host.Time.Advance(TimeSpan.FromSeconds(10));
+
+        await Wait.UntilAsync(() => machine.Current is { Peers.IsEmpty: true, IsCurrent: false } && _host.Count("/enrol") >= 2, "the end of the access");
+    }
+
+    [Fact]
+    public void Invalid_options_are_rejected_at_once()
+    {
+        MachineClientOptions[] invalid =
+        [
+            new() { Hosts = [], JoinKey = "key" },
+            new() { Hosts = [new("localhost:80")], JoinKey = "key" },
+            new() { Hosts = [new("http://localhost")], JoinKey = "" },
+            new() { Hosts = [new("http://localhost")], JoinKey = "key", RenewalIntervalMax = TimeSpan.Zero },
+        ];
+        Assert.All(invalid, options => Assert.ThrowsAny<ArgumentException>(() => new MachineClient(_key, options)));
+    }
+
+    private MachineClient Start() =>
+        new(_key, new() { Hosts = [new("http://a.invalid"), new("http://b.invalid")], JoinKey = "key", Handler = _host, TimeProvider = _host.Time });
+
+    private async Task<MachineClient> StartAsync()
+    {
+        var machine = Start();
+        await Wait.UntilAsync(() => machine.Current.IsCurrent, "the first list");
+        return machine;
+    }
+
+    // A page after each step keeps the stream alive.
+    private async Task PassAsync(MachineClient machine, double seconds)
+    {
+        for (var left = seconds; left > 0; left -= 10)
+        {
+            _host.Time.Advance(TimeSpan.FromSeconds(Math.Min(left, 10)));
+            var cursor = await _host.SendPageAsync();
+            await Wait.UntilAsync(() => machine.Current.Cursor == cursor, "the page");
+        }
+    }
+
+    private sealed class ScriptedHost : HttpMessageHandler
+    {
+        private Pipe _stream = new();
+        private int _pages;
+
+        public FakeTimeProvider Time { get; } = new();
+
+        public ConcurrentQueue<(Uri Uri, DateTimeOffset At, string? Cursor)> Requests { get; } = [];
+
+        public int? Lifetime { get; set; }
+
+        public Func<HttpRequestMessage, HttpResponseMessage?> Reject { get; set; } = _ => null;
+
+        public int Count(string path) => Requests.Count(request => request.Uri.AbsolutePath == path);
+
+        public async Task<string> SendPageAsync()
+        {
+            var (cursor, lease) = ($"{Interlocked.Increment(ref _pages)}", Lifetime is null ? "" : $",\"lifetime_s\":{Lifetime}");
+            await SendAsync($$"""{"peers":[{"node":1}],"removed":[],"cursor":"{{cursor}}"{{lease}}}""");
+            return cursor;
+        }
+
+        public async Task SendAsync(string page) => await _stream.Writer.WriteAsync(Encoding.UTF8.GetBytes($"data: {page}\n\n"));
+
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            Requests.Enqueue((request.RequestUri!, Time.GetUtcNow(), request.Headers.TryGetValues("Last-Event-ID", out var ids) ? ids.Single() : null));
+            if (Reject(request) is { } rejection) return rejection;
+            if (request.Method != HttpMethod.Get) return new() { Content = new StringContent("7") };
+            _stream = new();
+            await SendPageAsync();
+            return new() { Content = new StreamContent(_stream.Reader.AsStream()) };
+        }
+    }
+}

@@ -1,0 +1,106 @@
+using System.Net;
+using System.Security.Claims;
+using System.Text.Json.Nodes;
+using Membership.Client;
+using Membership.Protocol.Tokens;
+using Membership.Queries;
+using Membership.Registry.Tests.Web;
+using Membership.Replication.Offline;
+using Membership.Web;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Mvc;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Membership.Registry.Tests.Machines;
+
+/// <summary>A registry with a host and one network. A test moves its time, and can restore it from a backup.</summary>
+internal sealed class MachineWorld : IAsyncDisposable
+{
+    public const string Address = "at";
+
+    private const string Id = "r1";
+
+    private readonly ClusterSecret _secret = new(new byte[ClusterSecret.Bytes]);
+    private readonly TestFolder _folder = new();
+    private ReplicaGroup _group = null!;
+    private int _steps;
+
+    /// <summary>The registry's clock.</summary>
+    public ShiftedTime Clock { get; } = new();
+
+    /// <summary>Drives the machines' timers.</summary>
+    public FakeTimeProvider Timers { get; } = new();
+
+    public SignedService Service { get; private set; } = null!;
+
+    public IMembership Admin => Service.Services.GetRequiredService<IMembership>();
+
+    public NodeId Owner { get; private set; }
+
+    public NetworkId Network { get; private set; }
+
+    public static async Task StoreAddressAsync([FromBody] string address, ClaimsPrincipal user, IMembership membership) =>
+        (await membership.SetValueAsync(user.GetNode(), Address, address)).Require();
+
+    public async Task StartAsync()
+    {
+        await ServeAsync("first", backup: null);
+        using var key = Handlers.TestNode.NewKey();
+        Owner = (await Admin.RegisterNodeAsync(key.PublicKey)).Require().Node;
+        Network = (await Admin.CreateNetworkAsync(new() { Creator = Owner, Name = "fleet", Enterprise = true })).Require().Network;
+        (await Admin.DeclareValueAsync(new(Address) { Readers = ValueAccess.Peers })).Require();
+    }
+
+    /// <summary>Lets time pass. The write tells the registry that it has been running, and gives every stream a page.</summary>
+    public async Task PassAsync(TimeSpan time)
+    {
+        Clock.Advance(time);
+        (await Admin.SetValueAsync(Owner, Address, $"{++_steps}")).Require();
+        Timers.Advance(time);
+    }
+
+    public async Task<Backup> BackUpAsync() => Backup.Write(await _group[Id].ReadAsync(), _folder["backup"]);
+
+    public async Task RestoreAsync(Backup backup)
+    {
+        await StopAsync();
+        await ServeAsync("restored", backup);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await StopAsync();
+        _folder.Dispose();
+        _secret.Dispose();
+    }
+
+    private async Task StopAsync()
+    {
+        await Service.DisposeAsync();
+        await _group.DisposeAsync();
+    }
+
+    private async Task ServeAsync(string cluster, Backup? backup)
+    {
+        _group = new(null, 1, clusterId: cluster) { PeerKey = null };
+        _group.Clocks[Id] = Clock;
+        if (backup is not null) await Restore.IntoAsync(backup, _group.FolderOf(Id), new(cluster, Id, _group.Addresses, null));
+        var replica = await _group.StartAsync(Id, bootstrap: backup is null);
+        Service = await SignedService.StartAsync(
+            services =>
+            {
+                services.AddSingleton(replica).AddSingleton<TimeProvider>(Clock).AddAuthorization().AddAuthentication().AddNodeSignatures();
+                services.AddMembershipRegistry(new() { EndPoint = new(IPAddress.Loopback, 0) }, _secret);
+            },
+            web =>
+            {
+                web.MapMembershipEnrolment("/enrol", async machine => TypedResults.Ok((await machine.EnrolAsync()).Node));
+                web.MapMembershipRenewal("/me/renewal");
+                web.MapMembershipPeers("/networks/{network}/peers", [Address], Render);
+                web.MapPut("/me/address", StoreAddressAsync).RequireAuthorization().WithMembershipProblems();
+            });
+    }
+
+    public static JsonNode Render(Peer peer) => new JsonObject { ["node"] = peer.Node.Value, [Address] = $"{peer.ValueOf(Address)}" };
+}

@@ -1,0 +1,38 @@
+using System.Text.Json;
+using Membership.Client;
+using WireGuardAgent;
+using Mesh = WireGuardAgent.Mesh;
+
+namespace Membership.Registry.Tests.Machines;
+
+/// <summary>The parts of the sample agent that need no interface.</summary>
+public sealed class WireGuardAgentTests
+{
+    [Theory]
+    [InlineData("192.0.2.1:1", "a2V5=\t203.0.113.9:40000", false)]
+    [InlineData("192.0.2.1:2", "a2V5=\t203.0.113.9:40000", true)]
+    [InlineData("192.0.2.1:1", "a2V5=\t(none)", true)]
+    [InlineData("192.0.2.1:1", "b3RoZXI=\t192.0.2.2:1", true)]
+    [InlineData("192.0.2.1:1", "", true)]
+    public void WireGuard_gets_an_endpoint_only_if_it_is_new_or_the_interface_has_none(string published, string shown, bool isPassed)
+    {
+        var endpoints = new PublishedEndpoints();
+        endpoints.Remember(["", Config("Endpoint = 192.0.2.1:1\n")]);
+
+        var line = $"Endpoint = {published}\n";
+        Assert.Equal(Config(isPassed ? line : ""), endpoints.Configure(["", Config(line)], shown));
+
+        static string Config(string endpoint) => $"[Peer]\nPublicKey = a2V5=\n{endpoint}AllowedIPs = fd00::1/128\n";
+    }
+
+    [Fact]
+    public void A_state_file_of_release_1_0_0_becomes_a_saved_state_without_loss()
+    {
+        const string File = """{"Me":{"Node":2,"Network":1,"Address":"fd00::2/96"},"Cursor":"c","Peers":{"3":"[Peer]"},"Addresses":["100.64.0.2/10"]}""";
+
+        var state = MachineState.FromJson(JsonSerializer.Deserialize<Mesh>(File)!.ToState().ToJson());
+
+        Assert.Equal(new NodeId(2), state.Node);
+        Assert.Equal(File, JsonSerializer.Serialize(Mesh.Of(state)));
+    }
+}
