@@ -18,13 +18,13 @@ public sealed partial class PageTests
     }
 
     [Fact]
-    public void The_readme_of_a_package_names_pages_without_relative_links()
+    public void The_readme_of_a_package_has_only_links_that_packing_makes_absolute()
     {
         var readmes = SourceFiles.Read("src", "README.md").Where(page => page.Name.StartsWith("src/Membership", StringComparison.Ordinal)).ToList();
         Assert.NotEmpty(readmes);
         Assert.All(readmes, page =>
         {
-            Assert.All(Link().Matches(page.Text), link => Assert.Contains("://", link.Groups["target"].Value, StringComparison.Ordinal));
+            Assert.All(Link().Matches(page.Text), link => Assert.Matches(@"^\.\./docs/|://", link.Groups["target"].Value));
             Assert.DoesNotContain(Code().Matches(page.Text).Select(match => match.Groups["code"].Value), code => SourcePath().IsMatch(code) && !Exists(code));
         });
     }
