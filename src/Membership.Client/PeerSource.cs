@@ -45,7 +45,8 @@ internal sealed class PeerSource(IMembership membership, PeerSelection selection
     }
 
     /// <summary>Returns true for the codes that say that a node or its membership is gone, or that its key was replaced.</summary>
-    public static bool EndsAccess(Code? code) => code is Code.NodeNotFound or Code.UnknownSigner or Code.NotAMember or Code.NetworkNotFound or Code.StaleCredential;
+    public static bool EndsAccess(Code? code) =>
+        code is Code.NodeNotFound or Code.UnknownSigner or Code.NotAMember or Code.NetworkNotFound or Code.StaleCredential;
 
     /// <summary>Returns true when a failure has such a code, and it is certainly about this node.</summary>
     public bool EndsAccess(Exception failure) => (failure as MembershipRequestException)?.Code switch

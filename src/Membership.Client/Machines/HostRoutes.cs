@@ -85,7 +85,8 @@ internal sealed class HostRoutes(NodeKey key, MachineClientOptions options, Host
     private static string Fill(string route, string name, MachineState? state)
     {
         if (!route.Contains($"{{{name}}}", StringComparison.Ordinal)) return route;
-        var id = HostJson.FindId(state?.Enrolment, name) ?? throw new JsonException($"The route {route} needs the property '{name}' in the enrolment response.");
+        var id = HostJson.FindId(state?.Enrolment, name)
+            ?? throw new JsonException($"The route {route} needs the property '{name}' in the enrolment response.");
         return route.Replace($"{{{name}}}", $"{id}", StringComparison.Ordinal);
     }
 

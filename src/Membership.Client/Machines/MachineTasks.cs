@@ -173,5 +173,6 @@ internal sealed partial class MachineTasks(MachineClientOptions options, HostRou
         }
     }
 
-    private void UpdateFor(MachineStage sender, Func<MachineStage, MachineStage> change) => stage.Update(now => now.Access == sender.Access ? change(now) : now);
+    private void UpdateFor(MachineStage sender, Func<MachineStage, MachineStage> change) =>
+        stage.Update(now => now.Access == sender.Access ? change(now) : now);
 }

@@ -162,7 +162,8 @@ public sealed class PlanDepartureTests : IAsyncLifetime
         var plan = await ApplyAsync(WithGuests(date, Nodes[^2..]), stepsMax);
 
         Assert.Equal(Nodes[..^2], await TaggedAsync("new"));
-        Assert.Equal(Nodes[^2..], plan.Remarks.Where(remark => remark.Text.Contains("it expired at", StringComparison.Ordinal)).Select(one => one.Node!.Value).Order());
+        var skipped = plan.Remarks.Where(remark => remark.Text.Contains("it expired at", StringComparison.Ordinal)).Select(one => one.Node!.Value).Order();
+        Assert.Equal(Nodes[^2..], skipped);
     }
 
     [Fact]

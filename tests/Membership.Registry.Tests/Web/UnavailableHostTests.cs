@@ -169,7 +169,8 @@ public sealed class UnavailableHostTests(ITestOutputHelper output) : IAsyncLifet
     private async Task<HttpResponseMessage> RenewAsync(HttpClient http, TimeProvider? time = null)
     {
         var signed = await SignedService.SignAsync(_key, time ?? TimeProvider.System, "/renew", body: "", host: http.BaseAddress!.Authority);
-        using var request = new HttpRequestMessage(signed.Method, signed.Target) { Version = http.DefaultRequestVersion, VersionPolicy = http.DefaultVersionPolicy };
+        using var request = new HttpRequestMessage(signed.Method, signed.Target);
+        (request.Version, request.VersionPolicy) = (http.DefaultRequestVersion, http.DefaultVersionPolicy);
         request.Content = new ByteArrayContent([]);
         foreach (var (name, value) in signed.Headers)
         {

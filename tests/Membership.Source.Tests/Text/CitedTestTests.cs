@@ -11,7 +11,8 @@ public sealed partial class CitedTestTests
     private static readonly List<(string File, string FullName)> Tests = [.. FindTests()];
 
     // The changelog also describes tests of former releases.
-    private static IEnumerable<(string Name, string Text)> Pages => SourceFiles.Read("", "*.md").Where(page => !page.Name.Contains("changelog", StringComparison.OrdinalIgnoreCase));
+    private static IEnumerable<(string Name, string Text)> Pages =>
+        SourceFiles.Read("", "*.md").Where(page => !page.Name.Contains("changelog", StringComparison.OrdinalIgnoreCase));
 
     [Fact]
     public void Each_cited_name_selects_a_test() => Assert.Empty(

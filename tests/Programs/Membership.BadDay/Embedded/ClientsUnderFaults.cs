@@ -48,7 +48,8 @@ internal sealed class ClientsUnderFaults(Hosts hosts, ClientFleet fleet, SoakRep
 
         var learned = await ClientFleet.WaitAsync("the kicks", () => new(kicked.TrueForAll(IsForgotten)));
         await ClientFleet.WaitAsync("the renewals", async () => await CountRenewedAsync() >= fleet.Machines.Count);
-        Console.WriteLine($"{fault}: all knew of the kicks after {learned.TotalSeconds:0} s, and had renewed after {(DateTimeOffset.UtcNow - since).TotalSeconds:0} s.");
+        var renewed = DateTimeOffset.UtcNow - since;
+        Console.WriteLine($"{fault}: all knew of the kicks after {learned.TotalSeconds:0} s, and had renewed after {renewed.TotalSeconds:0} s.");
         if (fleet.Machines.Exists(machine => machine.State.Node != nodes[machine] || machine.State.Peers.IsEmpty)) report.Fail("a machine lost its node");
         foreach (var machine in kicked) await machine.DisposeAsync();
 

@@ -67,7 +67,8 @@ internal sealed class Soak(SoakSettings settings, Hosts hosts, LoadBalancer bala
         await Task.WhenAll(hosts.All.Select(host => hosts.StartAsync(host, bootstrap: true)));
         await using var fleet = new ClientFleet(hosts, proxy);
         await fleet.CreateAsync(settings.FaultNodes, await OtherCallers.RegisterAsync(hosts.Admin, 1));
-        await (settings.Clients == ClientTest.Idle ? new IdleFleet(hosts, fleet, report).PlayAsync() : new ClientsUnderFaults(hosts, fleet, report).PlayAsync());
+        if (settings.Clients == ClientTest.Idle) await new IdleFleet(hosts, fleet, report).PlayAsync();
+        else await new ClientsUnderFaults(hosts, fleet, report).PlayAsync();
     }
 
     private async Task PlayAsync()
