@@ -42,7 +42,6 @@ public readonly record struct TagPair
 
 /// <summary>Determines which members of a network are peers: two members whose tags match one of the pairs. Two rules are equal when their pairs are.</summary>
 [JsonConverter(typeof(ValueJsonConverter))]
-[TypeConverter(typeof(TextTypeConverter.OfRules))]
 public sealed class PeerRules : IEquatable<PeerRules>
 {
     /// <summary>The greatest number of pairs that a network can have.</summary>

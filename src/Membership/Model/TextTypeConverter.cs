@@ -5,6 +5,7 @@ using System.Globalization;
 namespace Membership;
 
 /// <summary>Reads a value from a string in configuration. Without a converter, the binder ignores the string and leaves the default.</summary>
+/// <remarks>MVC binds a type that has such a converter from the query, so one that programs already read from a body must not get any.</remarks>
 /// <param name="parse">Throws a <see cref="FormatException"/> for an invalid string.</param>
 internal abstract class TextTypeConverter(Func<string, object> parse) : TypeConverter
 {
@@ -34,10 +35,5 @@ internal abstract class TextTypeConverter(Func<string, object> parse) : TypeConv
 
     internal sealed class OfExpiry() : TextTypeConverter(text => ParseExpiry(text));
 
-    internal sealed class OfContent() : TextTypeConverter(text => ValueContent.FromText(text));
-
     internal sealed class OfPair() : TextTypeConverter(text => ParsePair(text));
-
-    internal sealed class OfRules()
-        : TextTypeConverter(text => new PeerRules(text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).Select(ParsePair)));
 }

@@ -7,8 +7,8 @@ using Membership.Testing;
 namespace Membership.Registry.Tests.Client;
 
 /// <summary>
-/// Each case builds a random network, exports it, changes it with individual commands, and rolls back by applying the export. Leased machines renew, come and go,
-/// and guests expire, at every stage of the rollback.
+/// Each case builds a random network, exports it, changes it with individual commands, and rolls back by applying the export. Leased machines renew, come and
+/// go, and guests expire, at every stage of the rollback.
 /// </summary>
 [Trait("Category", "Extended")]
 public sealed class ExportProperties : IAsyncLifetime

@@ -5,6 +5,7 @@ using Membership.Client;
 using Membership.Protocol.Json;
 using Membership.Protocol.Signing;
 using Membership.Queries;
+using Microsoft.AspNetCore.Mvc.ModelBinding;
 using Microsoft.Extensions.Configuration;
 
 namespace Membership.Registry.Tests.Json;
@@ -29,6 +30,12 @@ public sealed class RoundTripTests
         var losses = types.SelectMany(type => Specimen.AllOf(type).SelectMany(value => FindLosses(type, value))).ToList();
         Assert.True(losses is [], string.Join('\n', losses));
     }
+
+    [Theory]
+    [InlineData(typeof(PeerRules))]
+    [InlineData(typeof(ValueContent))]
+    public void A_controller_still_reads_these_types_from_the_body(Type type) =>
+        Assert.True(new EmptyModelMetadataProvider().GetMetadataForType(type).IsComplexType);
 
     [Fact]
     public void An_exported_guest_keeps_its_expiry()
@@ -106,7 +113,8 @@ public sealed class RoundTripTests
         using var file = new MemoryStream(Encoding.UTF8.GetBytes($$"""{"value":{{json}}}"""));
         var section = new ConfigurationBuilder().AddJsonStream(file).Build().GetSection("value");
 
-        // The binder cannot fill an ImmutableArray, and says so only with the option that expiry.md asks for.
-        return section.Get(type, options => options.ErrorOnUnknownConfiguration = type == typeof(PeerSelection));
+        // The binder cannot fill these types, and says so only with the option that expiry.md asks for.
+        var isUnsupported = type == typeof(PeerSelection) || type == typeof(ValueContent);
+        return section.Get(type, options => options.ErrorOnUnknownConfiguration = isUnsupported);
     }
 }
