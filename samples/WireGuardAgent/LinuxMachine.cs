@@ -50,7 +50,15 @@ internal sealed class LinuxMachine(string device, string endpoint)
         var own = $"[Interface]\nPrivateKey = {_tunnelKey}\nListenPort = {IPEndPoint.Parse(endpoint).Port}\n";
         Run("wg", ["syncconf", device, "/dev/stdin"], own + _endpoints.Configure(peers, Run("wg", ["show", device, "endpoints"])));
         _endpoints.Remember(mesh.Peers.Values);
-        Store(MeshFile, JsonSerializer.SerializeToUtf8Bytes(mesh), mayReplace: true);
+        try
+        {
+            Store(MeshFile, JsonSerializer.SerializeToUtf8Bytes(mesh), mayReplace: true);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // With a full disk, the agent must still apply kicks and renew its lease.
+            Console.Error.WriteLine(e.Message);
+        }
     }
 
     // Peers must not send from a rejected range either, because the replies would leave through the other interface.

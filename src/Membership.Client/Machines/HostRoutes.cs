@@ -29,6 +29,9 @@ internal sealed class HostRoutes(NodeKey key, MachineClientOptions options, Host
 
     private delegate Task<T> Reader<T>(HttpResponseMessage response, CancellationTokenSource timeout, CancellationToken cancel);
 
+    /// <summary>The cluster id that a host has last named.</summary>
+    public string Cluster => _cluster;
+
     /// <summary>Returns true when the host would reject the same request again.</summary>
     public static bool IsLasting(Exception failure) => failure switch
     {
@@ -82,10 +85,12 @@ internal sealed class HostRoutes(NodeKey key, MachineClientOptions options, Host
 
     private static string? ClusterOf(HttpResponseMessage response) => response.Headers.TryGetValues(ClusterHeader, out var ids) ? ids.First() : null;
 
-    private static string Fill(string route, string name, MachineState? state)
+    private static string Fill(string route, JsonElement? enrolment) => Fill(Fill(route.TrimStart('/'), "network", enrolment), "node", enrolment);
+
+    private static string Fill(string route, string name, JsonElement? enrolment)
     {
         if (!route.Contains($"{{{name}}}", StringComparison.Ordinal)) return route;
-        var id = HostJson.FindId(state?.Enrolment, name)
+        var id = HostJson.FindId(enrolment, name)
             ?? throw new JsonException($"The route {route} needs the property '{name}' in the enrolment response.");
         return route.Replace($"{{{name}}}", $"{id}", StringComparison.Ordinal);
     }
@@ -97,14 +102,19 @@ internal sealed class HostRoutes(NodeKey key, MachineClientOptions options, Host
         using var content = JsonContent.Create(Enrolment.Create(key, options.JoinKey, cluster, now), MachineJson.Default.Enrolment);
         return await CallAsync(HttpMethod.Post, options.EnrolmentRoute, content, signer: null, ReadAsync, stop).ConfigureAwait(false);
 
-        static async Task<JsonElement> ReadAsync(HttpResponseMessage response, CancellationTokenSource timeout, CancellationToken cancel) =>
-            HostJson.Parse(await response.Content.ReadAsStringAsync(cancel).ConfigureAwait(false));
+        // A response that cannot fill the routes, such as a proxy's maintenance page, must not replace the last one.
+        async Task<JsonElement> ReadAsync(HttpResponseMessage response, CancellationTokenSource timeout, CancellationToken cancel)
+        {
+            var enrolment = HostJson.Parse(await response.Content.ReadAsStringAsync(cancel).ConfigureAwait(false));
+            _ = (Fill(options.PeersRoute, enrolment), Fill(options.RenewalRoute, enrolment));
+            return enrolment;
+        }
     }
 
     private async Task<T> CallAsync<T>(HttpMethod method, string route, HttpContent? content, MachineState? signer, Reader<T> read, CancellationToken stop)
     {
         var host = hosts.Current;
-        var path = Fill(Fill(route.TrimStart('/'), "network", signer), "node", signer);
+        var path = Fill(route, signer?.Enrolment);
 
         // If the host offers HTTP/2, the stream and all other requests share one connection.
         using var request = new HttpRequestMessage(method, new Uri(host, path)) { Content = content, Version = HttpVersion.Version20 };
@@ -124,7 +134,9 @@ internal sealed class HostRoutes(NodeKey key, MachineClientOptions options, Host
         }
         catch (Exception e) when (!stop.IsCancellationRequested)
         {
-            if (status is not (HttpStatusCode.Forbidden or HttpStatusCode.TooManyRequests)) hosts.Leave(host);
+            // A wrong clock, an unrelated registry and a missing route can be faults of one host.
+            var isSameEverywhere = (int?)status is >= 400 and < 500 and not (401 or 404);
+            if (!isSameEverywhere) hosts.Leave(host);
             if (e is OperationCanceledException) throw new TimeoutException($"Timed out waiting for {request.RequestUri}.", e);
             throw;
         }

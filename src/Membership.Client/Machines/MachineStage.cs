@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Net;
 using System.Text.Json;
 using Membership.Protocol.Commands;
 
@@ -19,11 +20,15 @@ internal sealed record MachineStage(MachineState State)
     /// <summary>True after a host has shown that the peers are from its registry. An enrolment at another registry would replace them.</summary>
     public bool IsOwnRegistry { get; private init; }
 
-    /// <summary>True when the join key has been presented since the start, and since the last restore.</summary>
+    /// <summary>False while a member must present its join key again.</summary>
+    /// <remarks>
+    /// After a start, that lets a new key take effect, and after a restore, it reveals the node id. After the last peer has gone, it reveals a kick, which a
+    /// stream for all networks shows only as an empty list.
+    /// </remarks>
     public bool HasPresentedKey { get; init; }
 
     /// <summary>Increases whenever the registry may have lost the published values.</summary>
-    public int Generation { get; private init; }
+    public int Generation { get; init; }
 
     /// <summary>The lease's TTL: zero for a permanent node, and null if the host has not told it.</summary>
     public TimeSpan? Lifetime { get; private init; }
@@ -45,12 +50,12 @@ internal sealed record MachineStage(MachineState State)
         new((saved ?? new()) with { IsCurrent = false, Failure = null }) { Access = saved?.Cursor is null ? null : new() };
 
     /// <summary>A machine keeps its peers unless a new join key has led it to another network.</summary>
-    public MachineStage Enrolled(JsonElement response, long sentAt)
+    public MachineStage Enrolled(JsonElement response, string cluster, long sentAt)
     {
-        var isSame = HostJson.FindId(response, "network") == HostJson.FindId(State.Enrolment, "network");
-        var next = isSame ? this : WithoutAccess();
+        var (former, network) = (HostJson.FindId(State.Enrolment, "network"), HostJson.FindId(response, "network"));
+        var next = (former ?? network) == (network ?? former) ? this : WithoutAccess();
         next = next with { State = next.State with { Enrolment = response }, Access = next.Access ?? new() };
-        next = next with { HasPresentedKey = true, Generation = Generation + 1, RenewedAt = sentAt };
+        next = next with { HasPresentedKey = true, Generation = Generation + 1, RenewedAt = sentAt, Cluster = cluster };
         return next.With(Following, failure: null).With(Renewing, failure: null);
     }
 
@@ -58,16 +63,24 @@ internal sealed record MachineStage(MachineState State)
     public MachineStage Listed(PeerPages list, string cluster)
     {
         var next = (Cluster ?? cluster) == cluster ? this : this with { HasPresentedKey = false, Generation = Generation + 1 };
+        if (list.Peers.IsEmpty && !State.Peers.IsEmpty) next = next with { HasPresentedKey = false };
         var state = State with { Peers = list.Peers, Self = list.Self, Cursor = list.Cursor, IsCurrent = true };
         return (next with { State = state, IsOwnRegistry = true, Lifetime = list.Lifetime, Cluster = cluster }).With(Following, failure: null);
     }
 
-    /// <summary>Draws the consequences from a failed stream, or from a rejected signer.</summary>
+    /// <summary>Draws the consequences from a failed stream or enrolment, or from a rejected signer.</summary>
     public MachineStage Rejected(Exception failure) => failure switch
     {
         MembershipRequestException { Code: Code.WrongCluster } => this with { IsOwnRegistry = false },
         MembershipRequestException { Code: var code } when PeerSource.EndsAccess(code) => WithoutAccess().With(Following, failure),
         MembershipRequestException { Field: var name } when name == Field.Cursor.Name => this with { State = State with { Cursor = null } },
+
+        // Without a cursor, a host cannot tell a machine that has lost its access from one that never had any.
+        MembershipRequestException { Code: Code.JoinTokenInvalid } or HttpRequestException { StatusCode: HttpStatusCode.Forbidden }
+            when State is { Cursor: null, Peers.IsEmpty: false } => WithoutAccess().With(Following, failure),
+
+        // A saved enrolment may lack a property that a new route needs.
+        JsonException => this with { IsOwnRegistry = true },
         _ => HostRoutes.IsLasting(failure) ? this with { IsOwnRegistry = true } : this,
     };
 

@@ -15,6 +15,9 @@ internal sealed partial class MachineTasks(MachineClientOptions options, HostRou
     // A proxy's maintenance page may ask for hours.
     private static readonly TimeSpan RetryAfterMax = TimeSpan.FromMinutes(1);
 
+    // A host accepts a signature for two minutes, and the machine's clock may be one minute ahead.
+    private static readonly TimeSpan SignatureLifetime = TimeSpan.FromMinutes(3);
+
     private TimeProvider Time => options.TimeProvider;
 
     /// <summary>Enrols, follows the peers and renews the lease, until the client is disposed.</summary>
@@ -24,15 +27,24 @@ internal sealed partial class MachineTasks(MachineClientOptions options, HostRou
         RepeatAsync("Presenting the join key", PresentKeyAsync));
 
     /// <summary>Sends each new value of a route, and the latest one again when the registry may have lost it.</summary>
-    public Task PublishAsync(string route) => RepeatAsync($"Publishing to {route}", async succeeded =>
+    public async Task PublishAsync(string route)
     {
-        for ((string, int) sent = default; ; succeeded())
+        // A frozen host can apply a request that has timed out, and so overwrite a later value.
+        using var later = Time.CreateTimer(
+            _ => stage.Update(static now => now with { Generation = now.Generation + 1 }), state: null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        await RepeatAsync($"Publishing to {route}", async succeeded =>
         {
-            var now = await stage.WaitAsync(next => next.Access is not null && (next.Values[route], next.Generation) != sent, stop).ConfigureAwait(false);
-            await AsNodeAsync(now, routes.PublishAsync(route, now.Values[route], now.State, stop)).ConfigureAwait(false);
-            sent = (now.Values[route], now.Generation);
-        }
-    });
+            try
+            {
+                await PublishChangesAsync(route, succeeded).ConfigureAwait(false);
+            }
+            catch (TimeoutException)
+            {
+                later.Change(SignatureLifetime, Timeout.InfiniteTimeSpan);
+                throw;
+            }
+        }).ConfigureAwait(false);
+    }
 
     [LoggerMessage(400, LogLevel.Warning, "{Task} failed, and will be retried: {Problem}")]
     private static partial void LogFailure(ILogger logger, string task, string problem);
@@ -72,19 +84,40 @@ internal sealed partial class MachineTasks(MachineClientOptions options, HostRou
         }
     }
 
+    private async Task PublishChangesAsync(string route, Action succeeded)
+    {
+        for ((string, int) sent = default; ; succeeded())
+        {
+            var now = await stage.WaitAsync(next => next.Access is not null && (next.Values[route], next.Generation) != sent, stop).ConfigureAwait(false);
+            await AsNodeAsync(now, routes.PublishAsync(route, now.Values[route], now.State, stop)).ConfigureAwait(false);
+            sent = (now.Values[route], now.Generation);
+        }
+    }
+
     private async Task EnrolAsync()
     {
         var sentAt = Time.GetTimestamp();
         var response = await routes.EnrolAsync(stop).ConfigureAwait(false);
-        stage.Update(now => now.Enrolled(response, sentAt));
+        stage.Update(now => now.Enrolled(response, routes.Cluster, sentAt));
+    }
+
+    private async Task FollowAsync(Action succeeded)
+    {
+        var start = stage.Value;
+        try
+        {
+            await (start.Access is null ? EnrolAsync() : StreamAsync(start, succeeded)).ConfigureAwait(false);
+        }
+        catch (Exception e)
+        {
+            UpdateFor(start, now => now.Rejected(e));
+            throw;
+        }
     }
 
     // It returns when another task has ended the access, or has enrolled the machine in another network.
-    private async Task FollowAsync(Action succeeded)
+    private async Task StreamAsync(MachineStage start, Action succeeded)
     {
-        if (stage.Value.Access is null) await EnrolAsync().ConfigureAwait(false);
-        var start = stage.Value;
-        if (start.Access is null) return;
         var list = new PeerPages(start.State, options.IdOfPeer);
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var stream = routes.FollowAsync(start.State, (page, cluster) =>
@@ -96,26 +129,19 @@ internal sealed partial class MachineTasks(MachineClientOptions options, HostRou
         await Task.WhenAny(stream, stage.WaitAsync(now => now.Access != start.Access, ends.Token)).ConfigureAwait(false);
         var isReplaced = !stream.IsCompleted;
         await ends.CancelAsync().ConfigureAwait(false);
-        try
-        {
-            await stream.ConfigureAwait(isReplaced ? ConfigureAwaitOptions.SuppressThrowing : ConfigureAwaitOptions.None);
-        }
-        catch (Exception e)
-        {
-            UpdateFor(start, now => now.Rejected(e));
-            throw;
-        }
+        await stream.ConfigureAwait(isReplaced ? ConfigureAwaitOptions.SuppressThrowing : ConfigureAwaitOptions.None);
     }
 
-    // A member presents its join key after each start, so that a new key takes effect, and after a restore, to learn its node id.
+    // With peers, a rejected key does no harm. Without any, it means that the machine is no member, so the application must see it.
     private async Task PresentKeyAsync(Action succeeded)
     {
+        if (stage.Value.HasPresentedKey) succeeded();
         await stage.WaitAsync(static next => next is { HasPresentedKey: false, Access: not null, IsOwnRegistry: true }, stop).ConfigureAwait(false);
         try
         {
             await EnrolAsync().ConfigureAwait(false);
         }
-        catch (Exception e) when (HostRoutes.IsLasting(e))
+        catch (Exception e) when (HostRoutes.IsLasting(e) && !stage.Value.State.Peers.IsEmpty)
         {
             stage.Update(static now => now with { HasPresentedKey = true });
             if (options.Logger is { } logger) LogRejectedKey(logger, e.Message);
@@ -129,11 +155,18 @@ internal sealed partial class MachineTasks(MachineClientOptions options, HostRou
         await WaitUntilDueAsync().ConfigureAwait(false);
         var now = await stage.WaitAsync(static next => next.Access is not null, stop).ConfigureAwait(false);
         var sentAt = Time.GetTimestamp();
+        long? renewedAt = null;
+        try
+        {
+            await AsNodeAsync(now, routes.RenewAsync(now.State, stop)).ConfigureAwait(false);
+            renewedAt = sentAt;
+        }
+        finally
+        {
+            // A retry must not wait for another interval.
+            stage.Update(next => next with { RenewedAt = renewedAt });
+        }
 
-        // A retry must not wait for another interval.
-        stage.Update(static next => next with { RenewedAt = null });
-        await AsNodeAsync(now, routes.RenewAsync(now.State, stop)).ConfigureAwait(false);
-        stage.Update(next => next with { RenewedAt = sentAt });
         succeeded();
     }
 

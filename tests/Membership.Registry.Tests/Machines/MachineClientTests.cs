@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Membership.Client;
 using Membership.Protocol.Signing;
@@ -169,6 +170,41 @@ public sealed class MachineClientTests : IAsyncLifetime, IDisposable
 
         await SeeAsync(machine, peers: 1);
         await Wait.ForAsync(() => Admin.GetNodeAsync(saved.Node!.Value), node => node.Require().Lifetime == TimeSpan.FromDays(1), "the key's lease");
+    }
+
+    [Fact]
+    public async Task A_kick_is_reported_on_a_route_for_all_networks_until_the_removal_is_lifted()
+    {
+        await using var machine = Start();
+        await SeeAsync(machine, peers: 1);
+
+        (await Admin.KickMemberAsync(_network, machine.Current.Node!.Value)).Require();
+        await Wait.UntilAsync(() => machine.Current.Failure is MembershipRequestException { Code: Code.JoinTokenInvalid }, "the rejection");
+        Assert.Empty(machine.Current.Peers);
+
+        (await Admin.LiftRemovalAsync(_network, _key.PublicKey)).Require();
+        await Wait.UntilAsync(() => machine.Current is { Peers.Count: 1, Failure: null }, "the return");
+    }
+
+    [Fact]
+    public async Task A_saved_enrolment_that_cannot_fill_a_new_route_is_replaced()
+    {
+        var saved = await RunOnceAsync();
+
+        await using var machine = Start(saved with { Enrolment = JsonElement.Parse($"{saved.Node}") }, "approved/{network}/peers");
+
+        await SeeAsync(machine, peers: 1);
+    }
+
+    [Fact]
+    public async Task A_machine_without_a_cursor_drops_its_saved_peers_when_it_is_rejected()
+    {
+        var saved = await RunOnceAsync();
+        (await Admin.KickMemberAsync(_network, saved.Node!.Value)).Require();
+
+        await using var machine = Start(saved with { Cursor = null });
+
+        await Wait.UntilAsync(() => machine.Current is { Peers.IsEmpty: true, Failure: not null }, "the end of the access");
     }
 
     [Fact]

@@ -72,6 +72,20 @@ public sealed class MachinePaceTests : IDisposable
         await PassAsync(machine, 10);
         await Wait.UntilAsync(() => _host.Count(Renewal) == 1, "the renewal");
         Assert.True(machine.Current is { IsCurrent: true, Failure: HttpRequestException { StatusCode: HttpStatusCode.BadRequest } });
+        Assert.Single(_host.Requests.DistinctBy(request => request.Uri.Host));
+    }
+
+    [Fact]
+    public async Task It_publishes_once_more_when_a_request_that_timed_out_can_no_longer_be_applied()
+    {
+        await using var machine = await StartAsync();
+        _host.Reject = request => request.Method == HttpMethod.Put && _host.Count("/at") == 1 ? throw new TaskCanceledException() : null;
+
+        machine.Publish("at", "1");
+
+        await _host.Time.RunUntilAsync(() => _host.Count("/at") == 3, TimeSpan.FromSeconds(5), "the retry and the repetition");
+        var attempts = _host.Requests.Where(request => request.Uri.AbsolutePath == "/at").ToList();
+        Assert.True(attempts[2].At - attempts[0].At >= TimeSpan.FromMinutes(3));
     }
 
     [Theory]
