@@ -185,11 +185,12 @@ internal sealed class LogSegment : IDisposable
         Write(End, Bytes - MarkBytes);
     }
 
-    /// <summary>Deletes the file.</summary>
+    /// <summary>Deletes the file durably. Otherwise a power failure could keep it and lose the next one, which would look like a damaged log.</summary>
     public void Delete()
     {
         Dispose();
         System.IO.File.Delete(File);
+        DurableFolder.FlushParentOf(File);
     }
 
     /// <inheritdoc/>

@@ -147,15 +147,12 @@ internal sealed class LogWriter : IDisposable
     /// Deletes the oldest segments if a snapshot includes all their entries. The current segment stays. The segment before it stays until the current segment
     /// has a frame on the disk. So a starting replica can distinguish an empty log from a log that has lost a file.
     /// </summary>
+    /// <remarks>Only one thread at a time may call it. It holds no lock while it waits for the disk.</remarks>
     public void DeleteThrough(long index)
     {
-        lock (_sync)
+        while (FindDeletable(index) is { } oldest && TryDelete(oldest))
         {
-            while (_segments.Count > 1 && _durable > new LogPosition(_segments[0].Number + 1, LogSegment.HeaderBytes) && _segments[0].LastIndex <= index)
-            {
-                if (!TryDelete(_segments[0])) return;
-                _segments.RemoveAt(0);
-            }
+            lock (_sync) _segments.RemoveAt(0);
         }
     }
 
@@ -210,6 +207,15 @@ internal sealed class LogWriter : IDisposable
         catch (Exception e)
         {
             Fail(e);
+        }
+    }
+
+    private LogSegment? FindDeletable(long index)
+    {
+        lock (_sync)
+        {
+            var hasSuccessor = _segments.Count > 1 && _durable > new LogPosition(_segments[0].Number + 1, LogSegment.HeaderBytes);
+            return hasSuccessor && _segments[0].LastIndex <= index ? _segments[0] : null;
         }
     }
 
