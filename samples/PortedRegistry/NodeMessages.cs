@@ -74,6 +74,7 @@ internal sealed class NodeMessages(RegistryHandlers handlers, MembershipReplica 
         };
         if (node.ExpiresAt is { } expiry) result["expires_at"] = expiry / 1000;
         if (node.LifetimeS > 0) result["lifetime_s"] = node.LifetimeS;
+        if (node.RenewedAt is { } renewal) result["renewed_at"] = renewal / 1000;
         if (node.IsSuspended) result["suspended"] = true;
         return result;
     }

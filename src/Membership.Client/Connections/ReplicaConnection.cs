@@ -24,11 +24,9 @@ internal sealed class ReplicaConnection : IThreadPoolWorkItem, IDisposable
 
     private const int JoinedBytesKept = 64 * 1024;
 
-    // Multiplied by the number of configured replicas. So while no replica can serve, a client opens about one connection in this time.
-    private static readonly TimeSpan ReconnectAge = TimeSpan.FromSeconds(5);
-
     private readonly Stream _stream;
-    private readonly MembershipClientOptions _options;
+    private readonly TimeProvider _time;
+    private readonly TimeSpan _reconnectAge;
     private readonly long _openedAt;
     private readonly AnswerBuffer _input = new();
     private readonly Watchdog _watchdog;
@@ -46,14 +44,14 @@ internal sealed class ReplicaConnection : IThreadPoolWorkItem, IDisposable
     private bool _isClosing;
     private volatile bool _isBroken;
 
-    private ReplicaConnection(Stream stream, bool isWithinMachine, TimeSpan answerLimit, MembershipClientOptions options)
+    private ReplicaConnection(Stream stream, bool isSecured, bool isWithinMachine, TimeSpan answerLimit, TimeSpan reconnectAge, TimeProvider time)
     {
         _stream = stream;
-        _options = options;
-        _openedAt = options.TimeProvider.GetTimestamp();
-        IsPrivate = options.Tls is not null || isWithinMachine;
+        (_time, _reconnectAge) = (time, reconnectAge);
+        _openedAt = time.GetTimestamp();
+        IsPrivate = isSecured || isWithinMachine;
         IsWithinMachine = isWithinMachine;
-        _watchdog = new(answerLimit, options.TimeProvider, _gate, Break);
+        _watchdog = new(answerLimit, time, _gate, Break);
         _onRead = () => ContinueReading(hasRead: true);
         ContinueReading(hasRead: false);
     }
@@ -70,13 +68,16 @@ internal sealed class ReplicaConnection : IThreadPoolWorkItem, IDisposable
     public bool IsBroken => _isBroken;
 
     /// <param name="replica">The replica.</param>
-    /// <param name="options">The TLS options and the clock.</param>
+    /// <param name="tls">TLS options; null for plain text.</param>
     /// <param name="answerLimit">The time limit for an answer.</param>
+    /// <param name="reconnectAge">The age from which the connection closes after the replica has reported that it cannot serve.</param>
+    /// <param name="time">The clock.</param>
     /// <param name="timeout">Cancelled when the time for connecting is over.</param>
-    public static async Task<OpenResult> OpenAsync(ReplicaEndPoint replica, MembershipClientOptions options, TimeSpan answerLimit, CancellationToken timeout)
+    public static async Task<OpenResult> OpenAsync(
+        ReplicaEndPoint replica, ClientTls? tls, TimeSpan answerLimit, TimeSpan reconnectAge, TimeProvider time, CancellationToken timeout)
     {
         Socket? socket = null;
-        var handshake = options.Tls is { } tls ? new TlsHandshake(replica, tls) : null;
+        var handshake = tls is null ? null : new TlsHandshake(replica, tls);
         Stream? stream = null;
         ConnectionFailure failure;
         try
@@ -93,7 +94,7 @@ internal sealed class ReplicaConnection : IThreadPoolWorkItem, IDisposable
 
             var isLoopback = socket.RemoteEndPoint is IPEndPoint { Address: var address } && IPAddress.IsLoopback(
                 address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address);
-            return new(new(stream, isLoopback, answerLimit, options), null);
+            return new(new(stream, tls is not null, isLoopback, answerLimit, reconnectAge, time), null);
         }
         catch (AuthenticationException e)
         {
@@ -318,7 +319,7 @@ internal sealed class ReplicaConnection : IThreadPoolWorkItem, IDisposable
     // Behind a TCP load balancer, only a new connection can reach another replica. The replica does not close this one, because the outcomes of the open
     // requests would then be unknown.
     private bool ShouldReconnect(Answer answer) => answer.Code is Code.Unavailable or Code.OutcomeUnknown
-        && _options.TimeProvider.GetElapsedTime(_openedAt) >= ReconnectAge * _options.Replicas.Count;
+        && _time.GetElapsedTime(_openedAt) >= _reconnectAge;
 
     // A replica that requires TLS sends a single error for all requests in plain text, and then closes the connection. So this error applies to every open
     // request.

@@ -94,7 +94,9 @@ internal sealed class ReplicaLink(ReplicaEndPoint replica, MembershipClientOptio
         var opened = default(OpenResult);
         try
         {
-            opened = await ReplicaConnection.OpenAsync(replica, options, answerLimit, either.Token).ConfigureAwait(false);
+            // While no replica can serve, the client opens about one connection in five seconds.
+            var reconnectAge = TimeSpan.FromSeconds(5) * options.Replicas.Count;
+            opened = await ReplicaConnection.OpenAsync(replica, options.Tls, answerLimit, reconnectAge, options.TimeProvider, either.Token).ConfigureAwait(false);
         }
         finally
         {

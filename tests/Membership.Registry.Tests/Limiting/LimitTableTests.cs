@@ -45,7 +45,8 @@ public sealed class LimitTableTests(SharedReplica shared)
             .Select(method => method.Name).Where(name => name.StartsWith("Map", StringComparison.Ordinal)).Distinct()
 
             // These routes each take one kind of request. EnrolmentRouteTests, PeerRouteTests and the tests of enrolments below have their limits.
-            .Except([Entrance.Enrolment, nameof(MembershipPeerEndpoints.MapMembershipPeers)]),
+            // The renewal route only checks a signature, so it has the limits of every signed route.
+            .Except([Entrance.Enrolment, nameof(MembershipPeerEndpoints.MapMembershipPeers), nameof(MembershipEnrolmentEndpoints.MapMembershipRenewal)]),
     ];
 
     public static TheoryData<string, string> Table()

@@ -34,7 +34,7 @@ internal sealed partial class ExampleRoutes(WebApplication app, HttpClient http,
         var signatures = app.Services.GetRequiredService<IOptionsMonitor<NodeSignatureOptions>>().Get(NodeSignatureOptions.Scheme);
         http.DefaultRequestHeaders.Host = signatures.Hosts.FirstOrDefault();
         var routes = new ExampleRoutes(app, http, Enrolment.Create(key, joinKey, "alpha"), network);
-        await routes.ExpectAsync(status => status == HttpStatusCode.OK);
+        await routes.ExpectAsync(status => status is HttpStatusCode.OK or HttpStatusCode.NoContent);
 
         // Rejections have bodies too.
         (await membership.SetNodeSuspendedAsync(caller, suspended: true)).Require();
