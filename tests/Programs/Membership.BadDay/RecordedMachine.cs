@@ -89,7 +89,8 @@ internal sealed class RecordedMachine(Site site, Ledger ledger, string joinKey, 
         using var owned = connections;
         await foreach (var state in client.ReadChangesAsync())
         {
-            if (state.Failure is { } failure) ledger.Reports.AddOrUpdate(failure.Message.Split(". ")[0], 1, (_, count) => count + 1);
+            var problem = (state.Failure as MembershipRequestException)?.CodeName ?? state.Failure?.Message.Split(". ")[0];
+            if (problem is not null) ledger.Reports.AddOrUpdate(problem, 1, (_, count) => count + 1);
             if (state.Peers != _saved?.Peers) Apply(state);
             _saved = state;
         }
