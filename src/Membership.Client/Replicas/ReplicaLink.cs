@@ -96,7 +96,8 @@ internal sealed class ReplicaLink(ReplicaEndPoint replica, MembershipClientOptio
         {
             // While no replica can serve, the client opens about one connection in five seconds.
             var reconnectAge = TimeSpan.FromSeconds(5) * options.Replicas.Count;
-            opened = await ReplicaConnection.OpenAsync(replica, options.Tls, answerLimit, reconnectAge, options.TimeProvider, either.Token).ConfigureAwait(false);
+            opened = await ReplicaConnection.OpenAsync(replica, options.Tls, answerLimit, reconnectAge, options.TimeProvider, either.Token)
+                .ConfigureAwait(false);
         }
         finally
         {

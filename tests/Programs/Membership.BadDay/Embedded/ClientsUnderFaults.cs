@@ -7,7 +7,7 @@ internal sealed class ClientsUnderFaults(Hosts hosts, ClientFleet fleet, SoakRep
 {
     private static readonly TimeSpan RenewalInterval = TimeSpan.FromSeconds(10);
 
-    // Longer than a host takes to notice its fault, so that the kicks meet the fault's lasting state.
+    // The kicks come once the fault has lasted for a while. No check depends on this time.
     private static readonly TimeSpan Onset = TimeSpan.FromSeconds(5);
 
     public async Task PlayAsync()
