@@ -185,6 +185,9 @@ public sealed class OrderTests
         await changing.SendAsync(Json.Rename(1));
         await watching.SendAsync(Json.Watch(1));
         await Wait.UntilAsync(() => server.Handlers.Running == 2, "both");
+
+        // Closing the listener resets a connection that has not been accepted yet.
+        await Wait.UntilAsync(() => server.Server.ConnectionCount == 3, "the idle connection");
         var stopping = server.Server.StopAsync();
         Assert.Null(await idle.ReceiveAsync());
         Assert.Equal(0, await watching.DrainAsync());
