@@ -32,7 +32,6 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
 
     private volatile Rest? _afterLeading;
     private volatile Rest? _afterGivingWay;
-    private volatile bool _canElectAnother;
 
     // Only the loop uses these fields.
     private Attempt? _attempt;
@@ -43,7 +42,10 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
         get
         {
             if ((_afterLeading ?? _afterGivingWay) is not { } rest) return TimeSpan.Zero;
-            var forOthers = _canElectAnother ? TimeoutSpread * rest.ExpectedFor : TimeSpan.Zero;
+
+            // One failed poll does not show that the others have lost their majority.
+            var canElectAnother = cluster.Clock.GetElapsedTime(rest.CouldElectAt) < Progress.PatienceMin;
+            var forOthers = canElectAnother ? TimeoutSpread * rest.ExpectedFor : TimeSpan.Zero;
             var timeout = Shorter(rest.Timeout, cluster.LongestTimeout) + forOthers;
             return double.Max(0, 1 - cluster.Clock.GetElapsedTime(rest.Since) / (RestTimeouts * timeout)) * DeferredTimeouts * timeout;
         }
@@ -70,11 +72,12 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
     {
         if (_afterLeading is not { } rest) return;
         var voting = answers.FindAll(answer => answer.Status is { IsVoter: true, Fault: null, IsDiskPaused: false });
-        _canElectAnother = voting.Count > cluster.Members.Count / 2;
+        var couldElectAt = voting.Count > cluster.Members.Count / 2 ? cluster.Clock.GetTimestamp() : rest.CouldElectAt;
         var expecting = voting.Where(answer => answer.Status.Leader == options.ReplicaId);
         var expectedAt = expecting.Select(answer => answer.ArrivedAt).Append(rest.ExpectedAt).Max();
         var added = Shorter(cluster.Clock.GetElapsedTime(rest.ExpectedAt, expectedAt), rest.Timeout);
-        Interlocked.CompareExchange(ref _afterLeading, rest with { ExpectedAt = expectedAt, ExpectedFor = rest.ExpectedFor + added }, rest);
+        var polled = rest with { ExpectedAt = expectedAt, ExpectedFor = rest.ExpectedFor + added, CouldElectAt = couldElectAt };
+        Interlocked.CompareExchange(ref _afterLeading, polled, rest);
     }
 
     /// <summary>Handles events until the token is cancelled.</summary>
@@ -230,6 +233,9 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
 
         /// <summary>The timestamp up to which <see cref="ExpectedFor"/> has been counted.</summary>
         public long ExpectedAt { get; init; } = Since;
+
+        /// <summary>The last timestamp at which the other voters could have elected a leader without this replica.</summary>
+        public long CouldElectAt { get; init; } = Since;
     }
 
     private abstract record Event;

@@ -66,7 +66,7 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         ],
         ["TimeoutSchedules"] =
         [
-            new("a former leader ignores longer timeouts of the others", Raft + "Elections.cs", "= _canElectAnother ?", "= !ON && _canElectAnother ?"),
+            new("a former leader ignores longer timeouts of the others", Raft + "Elections.cs", "= canElectAnother ?", "= !ON && canElectAnother ?"),
             new("the timeouts ignore failed elections", Raft + "StretchRule.cs", "|| Stretch >= Max", "|| ON ..."),
             new("the timeouts ignore won pre-votes", Raft + "StretchMonitor.cs", "cluster.SinceWonPreVote <= progress.Patience", "(!ON && ...)"),
             new("a starting voter counts as an answer", Raft + "PeerExchange.cs", "report.Status.IsClosed", "!ON && ..."),

@@ -21,6 +21,7 @@ internal static class TimeoutSchedules
         .. Factors.Select(factors => Unequal("that nobody can call", (stage, leader, other) => stage.Links.Block(other.Id, leader.Id), factors)),
         .. Factors.Select(factors => Unequal("that can call nobody", (stage, leader, other) => stage.Links.Block(leader.Id, other.Id), factors)),
         .. Factors.Select(factors => Unequal("that receives nothing", (stage, leader, other) => stage.Links.Cut(other.Id, leader.Id), factors)),
+        .. Factors.Select(factors => Unequal("whose polls also fail at times", BlockAndFlap, factors)),
         new("a leader whose followers become silent one by one steps down in time", StepDownInTimeAsync),
         new("an isolated leader sends clients elsewhere long before their limit", RefuseEarlyAsync),
         new("a reader that is cut off after the report of a commit sends the client elsewhere", RefuseAtReaderAsync),
@@ -104,6 +105,25 @@ internal static class TimeoutSchedules
     private static Schedule Unequal(string fault, Action<Stage, Machine, Machine> inject, int[] factors) => new(
         $"a leader {fault} does not return when they are {string.Join(", ", factors)} times the default",
         stage => ReplaceWithUnequalTimeoutsAsync(stage, inject, factors));
+
+    // Nobody can call the leader, and its own peer connection to the last voter keeps breaking.
+    private static void BlockAndFlap(Stage stage, Machine leader, Machine other)
+    {
+        if (other == stage.Voters[^1]) _ = FlapAsync();
+
+        async Task FlapAsync()
+        {
+            stage.Links.CutsBreak = true;
+            for (var flap = 0; flap < 100; flap++)
+            {
+                stage.Links.Mend();
+                foreach (var follower in stage.Voters[1..]) stage.Links.Block(follower.Id, leader.Id);
+                await stage.Cluster.WaitAsync(1_000, 1_500);
+                stage.Links.Block(leader.Id, other.Id, Traffic.Peers);
+                await stage.Cluster.WaitAsync(200, 600);
+            }
+        }
+    }
 
     // GC pauses and slow disks extend the timeouts of only some voters. The first factor is the leader's, whose pending write gives it the longest log.
     private static async Task ReplaceWithUnequalTimeoutsAsync(Stage stage, Action<Stage, Machine, Machine> inject, int[] factors)
