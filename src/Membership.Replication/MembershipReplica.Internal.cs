@@ -51,7 +51,7 @@ public sealed partial class MembershipReplica
     /// <summary>The replica's clock, in Unix ms.</summary>
     internal long ClockMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    /// <summary>True when this replica knows that its clock is wrong. It must then not reject a request for its timestamp.</summary>
+    /// <summary>True when this replica knows that its clock is far off. It must then not reject a request for its timestamp.</summary>
     internal bool HasWrongClock => _engine is { Clocks.IsWrong: true };
 
     /// <summary>True while this replica knows a leader.</summary>

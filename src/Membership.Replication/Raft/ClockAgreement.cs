@@ -23,14 +23,18 @@ internal sealed class ClockAgreement(
     private volatile EpochClock? _leading;
     private Deadline? _followAt;
     private volatile bool _hasSkew;
+    private double _skewMs;
 
     /// <summary>True when this clock is known to differ too much from those of a majority.</summary>
     public bool HasSkew => _hasSkew;
 
-    /// <summary>As <see cref="HasSkew"/>. A reader compares its clock only with the leader's, with which a majority has agreed.</summary>
-    public bool IsWrong => options.Reader
-        ? exchange.Latest.Any(answer => answer.Status.IsLeader && answer.ClockDifferenceMs > options.ClockSkewMaxMs)
-        : _hasSkew;
+    /// <summary>True when this clock is so far off that the other replicas might reject a signature with its time.</summary>
+    public bool IsWrong => ErrorMs > long.Max(options.ClockSkewMaxMs, Limits.Production.FreshnessAheadMs - options.ClockSkewMaxMs);
+
+    // A reader compares its clock only with the leader's, with which a majority has agreed.
+    private double ErrorMs => options.Reader
+        ? exchange.Latest.Where(answer => answer.Status.IsLeader).Select(answer => answer.ClockDifferenceMs).DefaultIfEmpty().Max()
+        : Volatile.Read(ref _skewMs);
 
     /// <summary>
     /// Returns whether a leadership may begin with this clock. A majority, which includes this replica, must agree with the clock at this moment. If there
@@ -103,6 +107,8 @@ internal sealed class ClockAgreement(
         var hasSkew = !agrees && (tooLarge.Count > 0 || hadSkew);
         if (hasSkew && !hadSkew) logger.ClockIsOff(tooLarge.Min());
         if (!hasSkew && hadSkew) logger.ClockAgrees();
+        if (!hasSkew) Volatile.Write(ref _skewMs, 0);
+        else if (tooLarge.Count > 0) Volatile.Write(ref _skewMs, tooLarge.Min());
         _hasSkew = hasSkew;
         return agrees;
     }

@@ -119,10 +119,32 @@ public sealed class UnavailableHostTests(ITestOutputHelper output) : IAsyncLifet
         var node = served.As(new(_node, _key)).Within(TimeSpan.FromSeconds(1));
         Assert.Equal(Code.Unavailable, (await node.GetNodeAsync(_node)).Code);
 
-        clock.Offset = TimeSpan.FromSeconds(errorSeconds / 10);
+        clock.Offset = TimeSpan.FromSeconds(100);
         Assert.Equal("200 ", await DescribeAsync(RenewAsync(http)));
-        Assert.Equal("200 ", await DescribeAsync(EnrolAsync(http)));
         Assert.True(replica.HasWrongClock);
+    }
+
+    // The Date header of the rejection is the only way for such a machine to learn the time.
+    [Theory]
+    [InlineData(false, 45)]
+    [InlineData(false, -45)]
+    [InlineData(true, 45)]
+    public async Task A_host_whose_time_the_others_accept_still_corrects_a_machine(bool isReader, int errorSeconds)
+    {
+        var replica = isReader ? await _group.AddReaderAsync("reader") : await _group.FollowerAsync();
+        var clock = _group.Clocks[replica.Status.ReplicaId];
+        await using var web = await StartAsync(replica, HttpProtocols.Http1);
+        using var http = Connect(web, HttpProtocols.Http1);
+        var late = new ShiftedTime { Offset = TimeSpan.FromHours(-1) };
+        clock.Offset = TimeSpan.FromHours(1);
+        await Wait.UntilAsync(() => replica.HasWrongClock, "the replica to notice its clock");
+
+        clock.Offset = TimeSpan.FromSeconds(errorSeconds);
+        await Wait.ForAsync(() => DescribeAsync(RenewAsync(http, late)), response => response == "401 request_expired", "a rejection for the machine's time");
+
+        Assert.Equal("401 request_expired", await DescribeAsync(EnrolAsync(http, late)));
+        Assert.Equal("200 ", await DescribeAsync(RenewAsync(http, clock)));
+        Assert.Equal("200 ", await DescribeAsync(EnrolAsync(http, clock)));
     }
 
     private static async Task<string> DescribeAsync(Task<HttpResponseMessage> request)
