@@ -243,9 +243,9 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
         }
 
         await _noteTimer.DisposeAsync().ConfigureAwait(false);
+        await _deleting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await Task.Run(_writer.Dispose).ConfigureAwait(false);
         if (_folder.Vote.Failed.Exception is { } failure) _callbacks.WriteFailed?.Invoke(failure.GetBaseException());
-        await _deleting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await base.DisposeAsyncCore().ConfigureAwait(false);
         _folder.Dispose();
     }
