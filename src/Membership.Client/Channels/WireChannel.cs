@@ -1,6 +1,7 @@
 using Membership.Protocol.Answers;
 using Membership.Protocol.Commands;
 using Membership.Protocol.Frames;
+using Membership.Protocol.Requests;
 
 namespace Membership.Client;
 
@@ -62,6 +63,7 @@ internal sealed class WireChannel : ICommandChannel
         var omitsCluster = shown.Signs(stamp) || (shown == ClientIdentity.Anonymous && call.Call.Definition.Name == "status");
         var sent = call with { WantsEndPoints = _learned.ShouldAsk(), Cluster = omitsCluster ? null : call.Cluster };
         var request = shown.Seal(sent, stamp, _options.Cluster, _options.TimeProvider);
+        request.IsStaleRead = call.Options is { Consistency: Consistency.Stale };
         if (request.Frame.Length > Frame.AnonymousBytesMax) Introduce(request, call.Identity);
         return request;
     }

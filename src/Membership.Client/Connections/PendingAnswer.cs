@@ -32,6 +32,8 @@ internal sealed class PendingAnswer(string type, ulong call) : TaskCompletionSou
     /// <summary>The additional time for the transfer of a large request.</summary>
     public TimeSpan TransferTime { get; init; }
 
+    public bool IsStaleRead { get; init; }
+
     /// <summary>The answers that follow the first one; null for none.</summary>
     public FollowingAnswers? Following { get; set; }
 

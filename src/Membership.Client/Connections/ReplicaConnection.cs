@@ -41,6 +41,7 @@ internal sealed class ReplicaConnection : IThreadPoolWorkItem, IDisposable
     private bool _isWriting;
     private bool _isPaused;
     private bool _hasAnswered;
+    private bool _hasWritten;
     private bool _isClosing;
     private volatile bool _isBroken;
 
@@ -152,7 +153,7 @@ internal sealed class ReplicaConnection : IThreadPoolWorkItem, IDisposable
 
     private Task<Attempt> Send(SealedRequest request, RequestDeadline deadline)
     {
-        var pending = new PendingAnswer(request.Command.Name, request.Call) { TransferTime = request.TransferTime };
+        var pending = new PendingAnswer(request.Command.Name, request.Call) { TransferTime = request.TransferTime, IsStaleRead = request.IsStaleRead };
         var isOneOfSeveral = ArrivedAnswers.IsCompletingSeveral;
         bool isFirst;
         lock (_gate)
@@ -164,6 +165,7 @@ internal sealed class ReplicaConnection : IThreadPoolWorkItem, IDisposable
             }
 
             _pending.Add(pending);
+            _hasWritten |= request.Id is not null;
             if (_pending.Count == 1) _watchdog.Start(pending.TransferTime);
             isFirst = !_isWriting;
             if (!isFirst || isOneOfSeveral) _unsent.Enqueue(request.Frame);
@@ -306,10 +308,13 @@ internal sealed class ReplicaConnection : IThreadPoolWorkItem, IDisposable
             if (index < 0 || !_pending[index].Accepts(answer)) return false;
             if (answer.IsFollowed) _following = _pending[index].Following = new(Resume, Break);
             arrived.Add(_pending[index], answer);
+
+            // A stale read may be waiting for an earlier write of this connection. On a new one, it would miss that write.
+            var mustStay = _hasWritten && _pending[index].IsStaleRead;
             _pending.RemoveAt(index);
             if (_pending.Count == 0) _watchdog.Stop();
             else if (index == 0) _watchdog.Start(_pending[0].TransferTime);
-            closes = _isClosing = _pending.Count == 0 && ShouldReconnect(answer);
+            closes = _isClosing = _pending.Count == 0 && !mustStay && ShouldReconnect(answer);
         }
 
         _slots.Release();

@@ -94,7 +94,7 @@ internal sealed class ReplicaLink(ReplicaEndPoint replica, MembershipClientOptio
         var opened = default(OpenResult);
         try
         {
-            // While no replica can serve, the client opens about one connection in five seconds.
+            // While no replica can serve, each link reconnects once in this time. More replicas therefore cause no more reconnects.
             var reconnectAge = TimeSpan.FromSeconds(5) * options.Replicas.Count;
             opened = await ReplicaConnection.OpenAsync(replica, options.Tls, answerLimit, reconnectAge, options.TimeProvider, either.Token)
                 .ConfigureAwait(false);

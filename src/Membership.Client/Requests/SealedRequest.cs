@@ -51,6 +51,8 @@ internal sealed class SealedRequest : PreparedRequest
     /// <summary>True when the request contains a token in plain text.</summary>
     public bool ShowsToken { get; init; }
 
+    public bool IsStaleRead { get; set; }
+
     /// <summary>The identity that the request asks the connection to remember; null for none.</summary>
     public ClientIdentity? Proves { get; set; }
 

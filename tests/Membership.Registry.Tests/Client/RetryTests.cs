@@ -1,4 +1,5 @@
 using Membership.Client;
+using Membership.Protocol.Requests;
 
 namespace Membership.Registry.Tests.Client;
 
@@ -59,6 +60,29 @@ public sealed class RetryTests
         var outcome = await client.KickMemberAsync(Clients.Ops, new(5));
 
         Assert.Equal((Code.Ok, 2), (outcome.Code, balancer.ConnectionCount));
+    }
+
+    // A lagging replica holds back a stale read only on the connection that has carried the write.
+    [Theory]
+    [InlineData(true, Consistency.Stale, 1)]
+    [InlineData(true, Consistency.Linearizable, 2)]
+    [InlineData(false, Consistency.Stale, 2)]
+    public async Task A_stale_read_stays_on_the_connection_of_an_earlier_write(bool writes, Consistency consistency, int connections)
+    {
+        var clock = new ShiftedTime();
+        var reads = 0;
+        await using var lagging = ScriptedReplica.Start(r =>
+        {
+            if (r.Type == "kick_member") return r.Ok(Target);
+            clock.Advance(TimeSpan.FromSeconds(6));
+            return ScriptedRequest.Error(Interlocked.Increment(ref reads) == 1 ? Code.Unavailable : Code.NodeNotFound);
+        });
+        await using var client = new MembershipClient(Clients.Options(lagging) with { TimeProvider = clock }, Alice);
+        if (writes) (await client.KickMemberAsync(Clients.Ops, new(5))).Require();
+
+        var outcome = await client.GetNodeAsync(new(5), new() { Consistency = consistency });
+
+        Assert.Equal((Code.NodeNotFound, connections), (outcome.Code, lagging.ConnectionCount));
     }
 
     [Fact]
