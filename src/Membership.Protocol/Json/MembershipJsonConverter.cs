@@ -1,7 +1,6 @@
 using System.Collections.Frozen;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Membership.Client;
 
 namespace Membership.Protocol.Json;
 
@@ -20,7 +19,6 @@ public sealed class MembershipJsonConverter : JsonConverterFactory
         new TextConverter<JoinRule>(rule => rule.ToText(), JoinRuleText.TryParse),
         new TextConverter<RemovalCause>(cause => cause.ToText(), ValueConverters.TryReadCause),
         new TextConverter<Setter>(setter => setter.ToString(), ValueConverters.TryReadSetter),
-        new TextConverter<PageCursor>(cursor => cursor.ToString(), PageCursor.TryParse),
         new OutcomeConverter(),
         new ResultsConverter(),
         new RuleSetConverter(),

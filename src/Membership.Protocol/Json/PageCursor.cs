@@ -1,30 +1,26 @@
-using System.ComponentModel;
-using System.Diagnostics.CodeAnalysis;
 using System.Text;
-using System.Text.Json.Serialization;
+using System.Text.Json;
 using Membership.Protocol.Json;
 
 namespace Membership.Client;
 
 /// <summary>Marks the end of a page, so that a query can request the next page. A cursor is valid for the same list on any replica.</summary>
-[JsonConverter(typeof(MembershipJsonConverter))]
-[TypeConverter(typeof(FromText))]
 public readonly record struct PageCursor
 {
-    internal PageCursor(string json) => Json = json;
+    private readonly string? _json;
 
-    internal string? Json { get; }
+    internal PageCursor(string json) => _json = json;
+
+    /// <summary>The cursor's opaque value, which lets you store it or pass it through your own API. Null for the default cursor.</summary>
+    /// <exception cref="JsonException">The string is not one JSON value.</exception>
+    public string? Json
+    {
+        get => _json;
+
+        // The string becomes a part of a request.
+        init => _json = value is null || ValueJson.IsValid(Encoding.UTF8.GetBytes(value)) ? value : throw new JsonException("A cursor is one JSON value.");
+    }
 
     /// <summary>Returns the JSON of the cursor.</summary>
     public override string ToString() => Json ?? "";
-
-    /// <summary>Reads the result of <see cref="ToString"/>. The string becomes a part of a request, so it must be one JSON value.</summary>
-    internal static bool TryParse([NotNullWhen(true)] string? text, out PageCursor cursor)
-    {
-        var isJson = text is not null && ValueJson.IsValid(Encoding.UTF8.GetBytes(text));
-        cursor = isJson ? new(text!) : default;
-        return isJson;
-    }
-
-    private sealed class FromText() : TextTypeConverter(text => TryParse(text, out var cursor) ? cursor : throw new FormatException("A cursor is JSON."));
 }

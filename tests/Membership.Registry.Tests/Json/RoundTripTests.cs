@@ -34,8 +34,19 @@ public sealed class RoundTripTests
     [Theory]
     [InlineData(typeof(PeerRules))]
     [InlineData(typeof(ValueContent))]
+    [InlineData(typeof(PageCursor))]
     public void A_controller_still_reads_these_types_from_the_body(Type type) =>
         Assert.True(new EmptyModelMetadataProvider().GetMetadataForType(type).IsComplexType);
+
+    // Version 1.0.0 writes a cursor as an empty object, and can read only objects.
+    [Fact]
+    public void A_cursor_stays_an_object()
+    {
+        Assert.Equal([1], Assert.IsType<ListPage<int>>(JsonSerializer.Deserialize<ListPage<int>>("""{"items":[1],"next":{}}""", Plain)).Items.ToArray());
+        Assert.StartsWith("{", JsonSerializer.Serialize(new PageCursor("[7]"), Converting), StringComparison.Ordinal);
+        Assert.Equal(default, JsonSerializer.Deserialize<PageCursor>(JsonSerializer.Serialize(default(PageCursor), Plain), Plain));
+        Assert.Throws<JsonException>(() => JsonSerializer.Deserialize<PageCursor>("""{"json":"7,\"limit\":1"}""", Plain));
+    }
 
     [Fact]
     public void An_exported_guest_keeps_its_expiry()
