@@ -13,6 +13,7 @@ namespace Membership;
 /// </remarks>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 [TypeConverter(typeof(TextTypeConverter.OfExpiry))]
+[MustBeBound(ErrorMessage = "The query has no {0}. To read an expiry from JSON, mark the parameter with [FromBody].")]
 public readonly record struct Expiry : IJsonOnDeserialized
 {
     internal Expiry(long seconds, bool isDate) => (Seconds, IsDate) = (seconds, isDate && seconds != 0);
