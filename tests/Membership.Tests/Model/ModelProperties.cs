@@ -25,6 +25,22 @@ public sealed class ModelProperties(ITestOutputHelper output) : SeededProperties
         EquivalenceRun.Compare(new(history), new());
     }
 
+    [Fact]
+    public void A_permanent_member_departs_with_the_expiry_that_its_new_key_pair_has_kept()
+    {
+        Command[] commands =
+        [
+            new Upgrade(13), Request.Register("boss"), Request.Create("lab", "boss", JoinRule.Open, enterprise: true), Request.CreateKey("lab", 1),
+            Request.Register("m1"), Request.JoinWithKey("lab", "m1", 1),
+            Request.Register("m2"), Request.SetNodeExpiry("m2", TimeSpan.FromSeconds(90)), Request.Deregister("m2"),
+            Request.RotateKey("m1", "m2"), Request.Deregister("m1").With(Field.AllowReturn) with { Sender = Request.Admin },
+        ];
+        var history = History.Of(commands);
+
+        Assert.All(history.Steps.SelectMany(step => step.Outcomes), outcome => Assert.Equal(Code.Ok, outcome.Code));
+        EquivalenceRun.Compare(new(history), new());
+    }
+
     // A few logs do not reach the rare pairs, so the hard cases are the rows.
     [SeededProperty(70)]
     public Property The_state_machine_matches_the_model() => Prop.ForAll(Logs.Of(200), log =>

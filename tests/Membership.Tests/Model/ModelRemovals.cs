@@ -35,7 +35,7 @@ internal sealed class ModelRemovals(MembershipModel model)
         if (!departure.IsByCaller)
         {
             var member = network.Member(node.Id)!;
-            var isDropped = !departure.IsChosen && member.ExpirySetter.Kind == SetterKind.JoinKey && member.End > model.Time;
+            var isDropped = !departure.IsChosen && member.ExpirySetter.Kind == SetterKind.JoinKey && !(member.End <= model.Time);
             if (member.ImposedEnd is { } end && !isDropped) removal = removal with { MemberEnd = end, MemberEndSetter = member.ExpirySetter };
             if (isDropped && model.Kept.LimitOf(network, node) is { } kept) removal = removal with { MemberEnd = kept.End, MemberEndSetter = kept.Setter };
             removal = ByDates(removal, departure.EndsNode ? node.FixedEnd : null);

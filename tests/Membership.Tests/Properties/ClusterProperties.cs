@@ -35,6 +35,14 @@ public sealed class ClusterProperties(ITestOutputHelper output) : SeededProperti
         return new ClusterRun(new(commands), StateRules.Check).RunAsync();
     }
 
+    [Fact]
+    public Task More_requests_than_a_session_keeps_have_the_same_outcomes()
+    {
+        var clubs = new ForClubs(100, club => Request.Create(club, "n1", JoinRule.Invite, enterprise: true));
+        Command[] commands = [Request.Register("n1"), .. Enumerable.Repeat(clubs, (Limits.Production.OutcomesMax / clubs.Count) + 1)];
+        return new ClusterRun(new(commands), StateRules.Check).RunAsync();
+    }
+
     // The cluster must also give the same outcomes as a state machine without faults. So no change is lost or applied twice.
     private Property ThroughFaults(Arbitrary<History> histories, Action<MembershipState> rule, (string Name, Func<Step, bool> IsAt) hardCase) => Prop.ForAll(
         FaultyHistory.Of(histories),

@@ -26,8 +26,11 @@ internal sealed record Fault(FaultKind Kind) : Command
 /// <summary>Requests with faults between them.</summary>
 internal sealed record FaultyHistory(IReadOnlyList<Command> Commands)
 {
+    // A replica settles its requests, and a history does not.
+    private static readonly Limits Limits = History.Empty.State.Limits with { OutcomesMax = int.MaxValue };
+
     /// <summary>The results of the requests without the faults.</summary>
-    public History History { get; } = History.Of([new Upgrade(MembershipState.NewestVersion), .. Commands.Where(command => command is not Fault)]);
+    public History History { get; } = History.Of(Limits, [new Upgrade(MembershipState.NewestVersion), .. Commands.Where(command => command is not Fault)]);
 
     /// <summary>Puts each kind of fault into the requests of a history, at a generated place. The clocks of a cluster run by themselves.</summary>
     public static Arbitrary<FaultyHistory> Of(Arbitrary<History> histories) => Arb.From(
