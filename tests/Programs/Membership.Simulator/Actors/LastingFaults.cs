@@ -38,6 +38,9 @@ internal sealed class LastingFaults
     /// <summary>True when all disks or all processors are very slow at first, and then recover.</summary>
     public bool HasSlowPeriod { get; }
 
+    /// <summary>True when the core was paused at first. Failed elections have then extended the timeouts, and a voter with a slow disk can win.</summary>
+    public bool HasPausedCore { get; private set; }
+
     /// <summary>The voters with a slow link or processor. They may serve, but slowly.</summary>
     public HashSet<Machine> Slowed { get; } = [];
 
@@ -178,6 +181,7 @@ internal sealed class LastingFaults
     private async Task PauseCoreAsync()
     {
         var paused = Core.OrderBy(machine => machine == _cluster.Leader).SkipLast(1).ToList();
+        HasPausedCore = true;
         _cluster.Trace.Count("long pauses in the core");
         Say($"{string.Join(' ', paused)} are paused");
         paused.ForEach(machine => machine.Life!.Process.Pause());

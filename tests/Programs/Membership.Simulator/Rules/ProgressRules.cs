@@ -19,6 +19,9 @@ internal sealed class ProgressRules(SimulatedCluster cluster)
     // On slow disks, the election timeout grows to about this many writes.
     private const double WritesPerTimeout = 7.2;
 
+    // Source: internals/consensus.md. A leader with a slow disk serves slowly, and steps down only after this many writes.
+    private const int SlowWritesMin = 10;
+
     private const ulong FirstSession = 1_000_000;
 
     // The time for which the core must serve under one leader. It is long enough for a replica to notice that it cannot serve.
@@ -109,10 +112,12 @@ internal sealed class ProgressRules(SimulatedCluster cluster)
         var (timeout, timeoutsMax) = (timeouts.Append(WritesPerTimeout * write).Max(), TimeoutsMax + (faults.HasSlowPeriod ? RecoveryTimeoutsMax : 0));
         var (begun, since, term) = (Now, Now, TermOf(core));
         var length = SteadyMin + 10 * write;
+        var forSlowLeader = TimeSpan.Zero;
         while (true)
         {
             await cluster.WaitAsync(50, 150);
             var (isLedByCore, from) = (core.Contains(cluster.Leader), since + length / 3);
+            if (faults.HasPausedCore && !isLedByCore && cluster.Leader is { } outsider) forSlowLeader = SlowWritesMin * outsider.LogWrites.Delay;
             var served = probes.Where(probe => !isLedByCore || core.Contains(probe.Machine))
                 .Count(probe => probe.HasServedSince(from) && probe.HasCommittedLargeSince(from));
             if (TermOf(core) != term) (since, term) = (Now, TermOf(core));
@@ -121,7 +126,7 @@ internal sealed class ProgressRules(SimulatedCluster cluster)
             else if (Now - since < length + FindTransferTime(faults, isLedByCore)) continue;
             else since += timeout / 2;
 
-            if (since - begun > timeoutsMax * timeout)
+            if (since - begun > (timeoutsMax * timeout) + forSlowLeader)
                 throw new ViolationException($"No majority serves steadily after {timeoutsMax} election timeouts, although {string.Join(' ', core)} could.");
         }
 
