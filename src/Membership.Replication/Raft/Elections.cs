@@ -204,9 +204,18 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
         _attempt = null;
         if (attempt.IsVoting) return;
 
-        // Without the higher term, the replica with the longest log could be refused for its old term, while it refuses all others for their logs.
-        if (verdict.Term > attempt.Term) await cluster.RaiseTermAsync(verdict.Term, stop).ConfigureAwait(false);
-        else if (verdict.IsWon && await cluster.BeginVoteAsync(attempt.Term, attempt.IsSuccession, stop).ConfigureAwait(false) is { } vote) Follow(attempt with { IsVoting = true }, vote.Verdict);
+        if (verdict.Term > attempt.Term)
+        {
+            // Without the higher term, the replica with the longest log could be refused for its old term, while it refuses all others for their logs.
+            await cluster.RaiseTermAsync(verdict.Term, stop).ConfigureAwait(false);
+
+            // After another timeout, a voter that keeps failing its own campaigns could have a higher term again.
+            if (!attempt.IsSuccession && cluster.Contact.IsLost) Begin(isSuccession: false, stop);
+        }
+        else if (verdict.IsWon && await cluster.BeginVoteAsync(attempt.Term, attempt.IsSuccession, stop).ConfigureAwait(false) is { } vote)
+        {
+            Follow(attempt with { IsVoting = true }, vote.Verdict);
+        }
     }
 
     private void Follow(Attempt attempt, Task<Verdict> verdict)

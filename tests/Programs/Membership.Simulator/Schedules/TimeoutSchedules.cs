@@ -17,6 +17,7 @@ internal static class TimeoutSchedules
         new("a leader that is cut off keeps them", KeepInPartitionAsync),
         new("a voter whose only peer is still starting keeps them", KeepBesideStartingAsync),
         new("a candidate that does not know the slow disks of the others does not keep them from a leader", OutrunSlowVotersAsync),
+        new("a voter that keeps raising its term does not outrun a candidate", OutrunByTermsAsync),
         new("voters with slow peer channels replace a lost leader", ReplaceOverSlowChannelsAsync),
         .. Factors.Select(factors => Unequal("that nobody can call", (stage, leader, other) => stage.Links.Block(other.Id, leader.Id), factors)),
         .. Factors.Select(factors => Unequal("that can call nobody", (stage, leader, other) => stage.Links.Block(leader.Id, other.Id), factors)),
@@ -89,6 +90,22 @@ internal static class TimeoutSchedules
         await stage.Cluster.WaitAsync(5 * ElectionTimeout);
         await leader.Life!.Engine!.Voter!.Elections.StepDownAsync(CancellationToken.None);
         await stage.ServeAsync(slow);
+    }
+
+    // A voter with a very slow disk does this: each of its campaigns ends with storing a new term. The candidate finds a higher term after every timeout.
+    private static async Task OutrunByTermsAsync(Stage stage)
+    {
+        var (leader, followers) = await stage.FoundAsync(3);
+        var (candidate, rising) = (followers[0].Life!.Engine!.Cluster, followers[1].Life!.Engine!.Cluster);
+        rising.IsEligible = () => false;
+        leader.Crash();
+        for (var round = 0; round < 40 && !candidate.IsElected; round++)
+        {
+            await rising.RaiseTermAsync(rising.AuditTrail.Term + 1, CancellationToken.None);
+            await stage.Cluster.WaitAsync(ElectionTimeout / 3);
+        }
+
+        Require(candidate.IsElected, "the candidate wins while the terms still rise");
     }
 
     private static async Task ReplaceOverSlowChannelsAsync(Stage stage)
