@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Http.Json;
 using System.Net.Sockets;
@@ -28,9 +29,9 @@ public sealed class UnavailableHostTests(ITestOutputHelper output) : IAsyncLifet
     private readonly ReplicaGroup _group = new(output, 3) { PeerKey = null };
     private readonly ClusterSecret _secret = new(new byte[ClusterSecret.Bytes]);
     private readonly NodeKey _key = TestNode.NewKey();
+    private readonly ConcurrentQueue<Socket> _connections = new();
     private NodeId _node;
     private string _joinKey = "";
-    private int _connections;
 
     public async Task InitializeAsync()
     {
@@ -65,14 +66,15 @@ public sealed class UnavailableHostTests(ITestOutputHelper output) : IAsyncLifet
             () => http.GetAsync("own"),
         ];
         foreach (var send in entryPoints) Assert.Equal("200 ", await DescribeAsync(send()));
-        Assert.Equal(1, _connections);
+        Assert.Single(_connections);
 
         await _group.StopAsync(replica.Status.ReplicaId);
         foreach (var send in entryPoints)
         {
-            var before = _connections;
             Assert.StartsWith("503", await DescribeAsync(send()), StringComparison.Ordinal);
-            await Wait.ForAsync(() => DescribeAsync(http.GetAsync("missing")), _ => _connections > before, "a new connection");
+
+            // A request that starts while an HTTP/2 connection is closing can fail, so none is sent until then.
+            await Wait.UntilAsync(() => _connections.All(socket => socket.SafeHandle.IsClosed), "the connection to close");
         }
     }
 
@@ -91,7 +93,7 @@ public sealed class UnavailableHostTests(ITestOutputHelper output) : IAsyncLifet
         await killing;
         Assert.Equal("200 ", await DescribeAsync(RenewAsync(http)));
 
-        Assert.Equal(1, _connections);
+        Assert.Single(_connections);
     }
 
     [Theory]
@@ -173,7 +175,11 @@ public sealed class UnavailableHostTests(ITestOutputHelper output) : IAsyncLifet
         return web;
     }
 
-    private HttpClient Connect(WebApplication web, HttpProtocols protocol) => new(new SocketsHttpHandler { ConnectCallback = ConnectAsync })
+    private HttpClient Connect(WebApplication web, HttpProtocols protocol) => new(new SocketsHttpHandler
+    {
+        ConnectCallback = ConnectAsync,
+        PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan,
+    })
     {
         BaseAddress = new(web.Urls.Single()),
         DefaultRequestVersion = protocol == HttpProtocols.Http2 ? HttpVersion.Version20 : HttpVersion.Version11,
@@ -182,8 +188,8 @@ public sealed class UnavailableHostTests(ITestOutputHelper output) : IAsyncLifet
 
     private async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancel)
     {
-        Interlocked.Increment(ref _connections);
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        _connections.Enqueue(socket);
         await socket.ConnectAsync(context.DnsEndPoint, cancel);
         return new NetworkStream(socket, ownsSocket: true);
     }
