@@ -33,23 +33,31 @@ public sealed class ExpiryProperties(ITestOutputHelper output) : LifetimePropert
 
     [SeededProperty(20)]
     public Property No_command_sees_an_expired_record() => AfterEveryStep(
-        step =>
-        {
-            // A sweep takes revisions, and a condition can name one.
-            if (step.Mutation is null or RunTransaction { Conditions.IsEmpty: false }) return;
-
-            // The values of an expired record keep their name in use.
-            if (step.Code == Code.ValueNameInUse) return;
-
-            // So do their numbers, because a hold can still bring such a record back.
-            if (step.Mutation is AllocateValue || (step.Mutation as RunTransaction)?.Steps.Any(part => part.Mutation is AllocateValue) is true) return;
-
-            var expected = LogStep.Of(Swept(step.Before, step.Entry.Time), step.Entry);
-            Assert.Equal((expected.Code, expected.Applied.Outcomes[0].Results), (step.Code, step.Applied.Outcomes[0].Results));
-            if (step.Emitted<NetworkLeft>().Any() || IsBehind(step.After)) AssertShowsTheSame(expected.After, step.After);
-        },
+        AssertSeesNoExpiredRecord,
         ("a command names a record that waits", step => step.Applied.Events.Where(IsExpiry).DistinctBy(applied => applied.Revision).Count() > 1),
         ("a command succeeds while records wait", step => step.Code == Code.Ok && IsBehind(step.After)));
+
+    [Theory]
+    [InlineData(1, Code.StaleCredential)]
+    [InlineData(2, Code.NotAuthorized)]
+    public void The_token_of_an_expired_node_is_rejected_before_the_sweep(ushort target, Code expected)
+    {
+        var (network, setter, other) = (new NetworkId(1), new NodeId(1), new NodeId(2));
+        var local = new LocalState(Limits.Production with { ExpiredMax = 1 });
+        local.Register(2);
+        local.Change(
+            new CreateNetwork { Creator = setter, Name = "own", Enterprise = true }, new CreateNetwork { Creator = other, Name = "other", Enterprise = true },
+            new SetMember(new(2), setter, Role.Member), new SetMemberExpiry(new(2), setter, TimeSpan.FromSeconds(30)),
+            new SetNodeExpiry(setter, TimeSpan.FromMinutes(1)));
+        var set = local.Send(new SetNetworkAdminToken(network, new(default, new(new byte[32]))), Actor.ForNode(setter));
+        Assert.Equal(Code.Ok, set.Code);
+
+        var proposal = new Proposal(new(2, 1), default, Actor.NetworkAdmin(network, set.Revision), new SetMemberTags(new(target), other, ["late"]));
+        var step = LogStep.Of(local.State, new(local.Clock + 61_000, [new(proposal)]));
+
+        Assert.Equal(expected, step.Code);
+        AssertSeesNoExpiredRecord(step);
+    }
 
     [SeededProperty(80)]
     public Property One_owner_remains_through_expiry() => AfterEveryStep(
@@ -57,6 +65,31 @@ public sealed class ExpiryProperties(ITestOutputHelper output) : LifetimePropert
         ("an owner expires, and a member succeeds it", step => step.Applied.Events.Any(applied => applied is { Event: OwnerChanged, Actor.Kind: ActorKind.System })),
         ("an owner has expired, and waits for the sweep", step => !step.Emitted<OwnerChanged>().Any() && IsBehind(step.After)
             && LogStep.Of(step.After, new(step.After.ClusterTime, [])).Emitted<OwnerChanged>().Any()));
+
+    private static void AssertSeesNoExpiredRecord(LogStep step)
+    {
+        // A sweep takes revisions, and a condition can name one.
+        if (step.Mutation is null or RunTransaction { Conditions.IsEmpty: false }) return;
+
+        // The values of an expired record keep their name in use.
+        if (step.Code == Code.ValueNameInUse) return;
+
+        // So do their numbers, because a hold can still bring such a record back.
+        if (PartsOf(step.Mutation).Any(part => part is AllocateValue)) return;
+
+        var expected = LogStep.Of(Swept(step.Before, step.Entry.Time), step.Entry);
+        if (expected.Code == Code.StaleCredential && IsByTokenOfAnotherNetwork(step)) Assert.NotEqual(Code.Ok, step.Code);
+        else Assert.Equal((expected.Code, expected.Applied.Outcomes[0].Results), (step.Code, step.Applied.Outcomes[0].Results));
+        if (step.Emitted<NetworkLeft>().Any() || IsBehind(step.After)) AssertShowsTheSame(expected.After, step.After);
+    }
+
+    // A token's setter is swept early only if the mutation names its network. Elsewhere the token has no rights, so only the rejection's code differs.
+    private static bool IsByTokenOfAnotherNetwork(LogStep step) =>
+        step.Entry.Steps[0].Proposal is { Actor: { Kind: ActorKind.NetworkAdmin } token, Mutation: var mutation }
+        && PartsOf(mutation).All(part => part.Subject.Network != token.Network);
+
+    private static IEnumerable<Mutation> PartsOf(Mutation mutation) =>
+        mutation is RunTransaction transaction ? transaction.Steps.Select(part => part.Mutation) : [mutation];
 
     private static void AssertShowsTheSame(MembershipState swept, MembershipState state) =>
         Records.AssertEqual(Records.ApartFromSweep(swept), Records.ApartFromSweep(state));
