@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Random faults on real processes, and readers behind slow links.
+# Random faults on real processes, and readers behind slow links. Nothing else may use the CPUs meanwhile.
 
 require ip=iproute2
 
