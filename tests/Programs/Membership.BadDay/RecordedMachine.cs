@@ -1,4 +1,3 @@
-using System.Collections;
 using System.Text.Json.Nodes;
 using Membership.Client;
 using Membership.Protocol.Signing;
@@ -8,14 +7,12 @@ namespace Membership.BadDay;
 /// <summary>A machine with the sample agent's requests. In place of WireGuard, it records each tunnel that ends.</summary>
 internal sealed class RecordedMachine(Site site, Ledger ledger, string joinKey, TimeSpan clockError) : IAsyncDisposable
 {
-    private const int NodesMax = 1 << 14;
-
     // Permanent machines renew as often as leased ones, so that the test sees each machine being served.
     private static readonly TimeSpan RenewalInterval = TimeSpan.FromSeconds(10);
 
     private readonly NodeKey _key = NodeKey.Create(new byte[NodeKey.SeedBytes]);
     private readonly string _tunnelKey = NewTunnelKey();
-    private BitArray _tunnels = new(NodesMax);
+    private readonly Tunnels _tunnels = new();
     private MachineState? _saved;
     private MachineClient? _client;
     private Task _running = Task.CompletedTask;
@@ -52,6 +49,7 @@ internal sealed class RecordedMachine(Site site, Ledger ledger, string joinKey, 
             JoinKey = joinKey,
             Cluster = Site.Cluster,
             PeersRoute = "networks/{network}/wireguard/peers",
+            IdOfPeer = _tunnels.Announce,
             SavedState = _saved,
             RenewalIntervalMax = RenewalInterval,
             Handler = connections,
@@ -98,15 +96,8 @@ internal sealed class RecordedMachine(Site site, Ledger ledger, string joinKey, 
 
     private void Apply(MachineState state)
     {
-        var tunnels = new BitArray(NodesMax);
-        foreach (var (node, peer) in state.Peers) tunnels[(int)node.Value] = !peer.GetProperty("config").ValueEquals("");
-        var lost = new BitArray(tunnels).Not().And(_tunnels);
-        for (var node = lost.HasAnySet() ? 0 : NodesMax; node < NodesMax; node++)
-        {
-            if (lost[node]) ledger.NoteLoss(Node, _connectedAt, (uint)node);
-        }
-
-        (_tunnels, _appliedAt) = (tunnels, ledger.Now);
+        foreach (var peer in _tunnels.Apply(state.Peers)) ledger.NoteLoss(Node, _connectedAt, peer.Value);
+        _appliedAt = ledger.Now;
     }
 
     // Each accepted request renews the lease. A stream does not count, because it is opened only once.
