@@ -2,7 +2,6 @@ using FsCheck;
 using FsCheck.Fluent;
 using Membership.State;
 using Membership.Testing.FsCheck;
-using Membership.Tests.Properties.Releases;
 using static Membership.Testing.FsCheck.Request;
 
 namespace Membership.Tests.Properties;
@@ -32,7 +31,9 @@ internal static class Fleet
         select history,
         history => Shrink.Commands([.. history.Commands.Skip(1)]).Select(commands => commands.Aggregate(Start, (fewer, command) => fewer.Then(command))));
 
-    private static History Start => OrdinaryUse.Founded(MembershipState.NewestVersion);
+    // A wait stands for time in which the cluster runs. With the limits of production, it would be an outage, which postpones leases.
+    private static History Start =>
+        History.Of(Limits.Production with { RunningStepMaxMs = long.MaxValue, SessionStepMaxMs = long.MaxValue }, [new Upgrade(MembershipState.NewestVersion)]);
 
     // The last key does not enrol.
     private static Gen<Request> NewKey(uint id) =>

@@ -4,7 +4,6 @@ using Membership.Queries;
 using Membership.State;
 using Membership.Testing.FsCheck;
 using Membership.Testing.Rules;
-using Membership.Tests.Properties.Releases;
 using Xunit;
 using Xunit.Abstractions;
 

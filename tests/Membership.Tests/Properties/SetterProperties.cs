@@ -3,7 +3,6 @@ using Membership.Events;
 using Membership.State;
 using Membership.Testing.FsCheck;
 using Membership.Testing.Rules;
-using Membership.Tests.Properties.Releases;
 using Xunit;
 using Xunit.Abstractions;
 

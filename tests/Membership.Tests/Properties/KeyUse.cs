@@ -3,7 +3,7 @@ using Membership.State;
 using Membership.Testing.FsCheck;
 using Membership.Testing.Rules;
 
-namespace Membership.Tests.Properties.Releases;
+namespace Membership.Tests.Properties;
 
 /// <summary>A step in which a machine shows a live join key. A machine keeps its name when it gets another node.</summary>
 internal sealed record KeyUse(Step Step, string Machine, NetworkId Network, JoinKeyAnswer Key)

@@ -2,7 +2,7 @@ using Membership.Queries;
 using Membership.State;
 using Membership.Testing.Rules;
 
-namespace Membership.Tests.Properties.Releases;
+namespace Membership.Tests.Properties;
 
 internal enum Aspect
 {
@@ -10,7 +10,7 @@ internal enum Aspect
     Suspension, Peer,
 }
 
-/// <summary>Names one aspect of a record. So an intended difference in the tags of a member cannot hide one in its role.</summary>
+/// <summary>Names one aspect of a record, so that a property can compare all aspects but one.</summary>
 internal sealed record Fact(Aspect Aspect, NetworkId Network = default, NodeId Node = default, uint Key = 0, NodeId Peer = default, bool IgnoresLease = false);
 
 /// <summary>Reads the facts of a state with the public queries. An absent fact equals null.</summary>
