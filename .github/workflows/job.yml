@@ -30,7 +30,7 @@ jobs:
       options: --privileged --init
     steps:
       - run: apt-get update -q && apt-get install -q -y --no-install-recommends ca-certificates curl git iproute2 libicu72 procps
-      # The upgrades build earlier releases from the history.
+      # The upgrades build the last release from the history.
       - uses: actions/checkout@v6
         with:
           fetch-depth: 0

@@ -32,6 +32,7 @@ public sealed class ReleasedDataTests
         ["1.0.0-rc.1/peer-calls.txt"] = "f6294881ed509a18490581522aaaa6328b5b0a804286ef05387ea8eb05b619f4",
         ["1.0.0/folders.tar.br"] = "84c49dcd11e11530a9f812738144af844e589be4a267001a6164fac4d8e621d8",
         ["1.0.0/peer-calls.txt"] = "42ab985d957ffb49dcf4cd013bf0b94ba4cf3492a1dc0293cde0d31278c559f6",
+        ["1.1.0/folders.tar.br"] = "bd95de6e83fc1e8f2e144adda9d103e87ed29e486511abb7d55c998d5d1c67cb",
     };
 
     [Fact]

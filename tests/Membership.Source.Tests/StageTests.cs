@@ -13,11 +13,11 @@ public sealed class StageTests
     }
 
     [Fact]
-    public void The_upgrades_begin_at_each_release_of_the_manual()
+    public void The_upgrade_begins_at_the_last_release_of_the_manual()
     {
         var rows = LinesOf("src/docs/reference/formats.md").Where(line => line is ['|', ' ', >= '0' and <= '9', ..]);
 
-        Assert.Equal(rows.Select(row => row.Split('|')[2].Trim()), ListIn("tests/Scripts/releases.sh", "releases=("));
+        Assert.Contains($"last_release={rows.Last().Split('|')[2].Trim()}", LinesOf("tests/Scripts/releases.sh"));
     }
 
     private static IEnumerable<string> LinesOf(string file) => File.ReadLines(Path.Combine(SourceTree.Root, file)).Select(line => line.Trim());

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs every command of the operator's pages, as it stands there, on four machines: network namespaces with an address, a data folder and a home
-# each. Needs root, and the programs as `dotnet build` leaves them. The first argument is the program RegistryReplica of the oldest release, from which the
+# each. Needs root, and the programs as `dotnet build` leaves them. The first argument is the program RegistryReplica of the last release, from which the
 # cluster is upgraded. Without it, the script skips that chapter and ends with 77. MEMBERSHIP_TOOL names another build of the tool; the native one starts much
 # faster.
 set -u -o pipefail
@@ -102,10 +102,10 @@ for_machine() {
   sed -e "s/--id a /--id $1 /; s/--replica-id a /--replica-id $1 /; s/--listen-wire 10.0.0.1/--listen-wire ${address[$1]}/; s#tls/a\\.#tls/$1.#g"
 }
 
-# A list for --replicas. The former release needs a second address, with the port in PEER_PORT.
+# A list for --replicas.
 members() {
   local list=
-  for name in "$@"; do list+=,$name=${address[$name]}:7002${PEER_PORT:+/${address[$name]}:$PEER_PORT}; done
+  for name in "$@"; do list+=,$name=${address[$name]}:7002; done
   echo "${list#,}"
 }
 
@@ -288,4 +288,4 @@ all_commands_ran() {
 }
 step "Every command of the pages ran" all_commands_ran
 [ -f "$former" ] || cannot "there is no program of a former release for the upgrade"
-PEER_PORT=7003 step "Upgrade" upgrade
+step "Upgrade" upgrade

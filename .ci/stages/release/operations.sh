@@ -7,7 +7,7 @@ command -v gcc >/dev/null || command -v clang >/dev/null || { echo "The native p
 
 for project in EndToEnd Browser.Tests Cluster.Tests Kubernetes.Tests; do compile build "tests/Membership.$project"; done
 . tests/Scripts/releases.sh
-check "program of ${releases[0]}" build_release "${releases[0]}"
+check "program of $last_release" build_release
 
 # The container image is made from this folder.
 rm -rf artifacts/{native,native-host}
@@ -16,7 +16,7 @@ check "drill with the native programs" timeout 300 tests/Scripts/drill.sh artifa
 
 # The drill must not inherit the variables below, because a server refuses unknown settings.
 export MEMBERSHIP_TOOL=$PWD/artifacts/native/membership
-beside check "operator's manual" tests/Scripts/walk-through.sh "$(program_of "${releases[0]}")"
+beside check "operator's manual" tests/Scripts/walk-through.sh "$release_program"
 step "publish the native host" compile publish tests/Programs/Membership.NativeHost --use-current-runtime -p:Native=true -o artifacts/native-host
 check "native host" timeout 120 artifacts/native-host/Membership.NativeHost artifacts/native-host/data
 wait

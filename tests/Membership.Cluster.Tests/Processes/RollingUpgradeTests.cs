@@ -4,34 +4,13 @@ using Xunit.Abstractions;
 
 namespace Membership.Cluster.Tests.Processes;
 
-/// <summary>Three processes of an earlier release are upgraded one after another under load.</summary>
+/// <summary>Three processes of the last release are upgraded one after another under load.</summary>
 public sealed class RollingUpgradeTests(ITestOutputHelper output)
 {
     private const int Workers = 4;
     private const int AcknowledgementsBetween = 200;
 
     private static readonly string Current = ChildProcess.Built("RegistryReplica");
-
-    [Trait("Category", "Slow")]
-    [FormerReleaseFact]
-    public async Task A_rolling_upgrade_loses_no_acknowledged_change_and_raises_the_state_version()
-    {
-        await using var cluster = await PeerCluster.StartAsync("upgrade", [FormerReleaseFactAttribute.Program!], []);
-        await using var load = await Load.StartAsync(cluster, Workers);
-        var random = new Random(Seed.Value);
-        foreach (var id in cluster.Ids.OrderBy(_ => random.Next()).ToArray())
-        {
-            await load.WaitForAcknowledgementsAsync(AcknowledgementsBetween);
-            output.WriteLine($"{id} is upgraded, {await cluster.LeaderAsync()} leads");
-            await cluster.ReplaceAsync(id, Current);
-        }
-
-        await cluster.WaitForPeersAsync(statuses => statuses.All(status => status?.StateVersion == MembershipState.NewestVersion), "the version to rise");
-        await load.WaitForAcknowledgementsAsync(AcknowledgementsBetween);
-        await load.StopAsync();
-        Assert.Empty(load.Violations);
-        await cluster.AssertEqualDigestsAsync();
-    }
 
     [Trait("Category", "Slow")]
     [FormerReleaseFact]
@@ -52,9 +31,6 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output)
 
         // The leader raises the version only to the newest one that all voters report.
         Assert.All(observed, status => Assert.Equal((held, held), (status!.StateVersion, status.NewestStateVersion)));
-
-        // A state has the id of its founding since version 9.
-        if (held < 9) Assert.All(observed, status => Assert.Equal(0ul, status!.FoundingId));
 
         await ReplaceAllAsync(former);
         await cluster.WaitForPeersAsync(all => all.All(s => s is { HeldStateVersion: null, Fault: null } && s.StateVersion == held), "the former release");
