@@ -26,6 +26,7 @@ public sealed class MachineClientTests : IAsyncLifetime, IDisposable
     private NetworkId _network;
     private string _joinKey = "";
     private int _enrolments;
+    private int _publications;
 
     public MachineClientTests() => _connections = new() { ConnectCallback = ConnectAsync, PooledConnectionLifetime = TimeSpan.Zero, UseProxy = false };
 
@@ -125,6 +126,8 @@ public sealed class MachineClientTests : IAsyncLifetime, IDisposable
         (await Admin.SetNodeSuspendedAsync(node, suspended: true)).Require();
         await SeeAsync(first, peers: 0, address: "1");
 
+        // The empty list makes the machine enrol and publish again. Disposal cannot recall that request, so it must not overtake the write below.
+        await Wait.UntilAsync(() => Volatile.Read(ref _publications) == 2, "the second publication");
         await first.DisposeAsync();
         (await Admin.SetValueAsync(node, Address, "2")).Require();
         await using var second = Start(first.Current);
@@ -267,7 +270,12 @@ public sealed class MachineClientTests : IAsyncLifetime, IDisposable
             web.MapMembershipRenewal("/me/renewal");
             web.MapMembershipPeers("/peers", [Address], Render, self => $"{self.ValueOf(Address)}");
             web.MapMembershipPeers("/approved/{network}/peers", [], Render).RequireMember(tag: Approved);
-            web.MapPut("/me/address", MachineWorld.StoreAddressAsync).RequireAuthorization();
+            web.MapPut("/me/address", MachineWorld.StoreAddressAsync).RequireAuthorization().AddEndpointFilter(async (context, next) =>
+            {
+                var result = await next(context);
+                Interlocked.Increment(ref _publications);
+                return result;
+            });
 
             static JsonNode Render(Queries.Peer peer) => new JsonObject { ["node"] = peer.Node.Value };
         });
