@@ -68,11 +68,6 @@ internal static class WireGuard
             else if (!existing) LogAllocation(enrolled, number, address);
             return enrolled;
         }
-        catch (MembershipRequestException e) when (e.Code is Code.UnknownCommand)
-        {
-            // The cluster has not finished its upgrade from release 0.7.0. The machine has only IPv6 until it enrols again.
-            return await machine.EnrolAsync();
-        }
         catch (MembershipRequestException e) when (e.Code is Code.ValueInvalid)
         {
             // An admin has mistyped the number. The machine has only IPv6 until that is corrected.

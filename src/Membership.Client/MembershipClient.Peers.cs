@@ -26,11 +26,11 @@ public sealed partial class MembershipClient
         if (outcome is not Done<ListPage<Peer>> { Answer: var page }) return Refused(outcome);
         if (page.Next is null) return new Done<ImmutableArray<Peer>>([.. page.Items], outcome.Revision, sent: null) { Age = outcome.Age };
 
-        // A stream cannot follow a quiet value, and replicas of 0.6 refuse a stale one. Only these lists need a kept state, which slows down changes.
+        // A stream cannot follow a quiet value. Only such a list needs a kept state, which slows down changes.
         var streamed = await ListByStreamAsync(selection with { IncludeSelf = false },
             new() { Consistency = first.Consistency, MaxLagMs = first.MaxLagMs, MinRevision = first.MinRevision }, cancel)
             .ConfigureAwait(false);
-        return streamed.Code is Code.InvalidArgument or Code.UnknownCommand
+        return streamed.Code is Code.InvalidArgument
             ? await ListKeptAsync(selection, first with { AtRevision = 0, MinRevision = outcome.Revision }, cancel).ConfigureAwait(false)
             : streamed;
     }

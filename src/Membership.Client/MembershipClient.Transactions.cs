@@ -9,8 +9,7 @@ public sealed partial class MembershipClient
 {
     /// <summary>Applies a transaction atomically. Each step requires the same permissions as the standalone command.</summary>
     /// <returns>
-    /// On rejection, <see cref="Rejected{T}.Condition"/> or <see cref="Rejected{T}.Step"/> identifies what failed. Fails with <c>unknown_command</c> until all
-    /// replicas run version 0.3.0 or later.
+    /// On rejection, <see cref="Rejected{T}.Condition"/> or <see cref="Rejected{T}.Step"/> identifies what failed.
     /// <include file="Commands.xml" path="commands/run_transaction/*"/>
     /// </returns>
     public Task<ClientOutcome<TransactionResult>> RunTransactionAsync(Transaction transaction, CancellationToken cancel = default) =>

@@ -158,8 +158,8 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
     /// <param name="cancel">Cancels waiting for the response.</param>
     /// <returns>
     /// The outcome, or <see cref="Unknown{T}"/> if the replicas no longer retain it. A token-authenticated write older than
-    /// <see cref="MembershipClientOptions.RepeatLimit"/> also returns <see cref="Unknown{T}"/> and is not sent, because version 0.1.0 replicas cannot reject it
-    /// as too old.
+    /// <see cref="MembershipClientOptions.RepeatLimit"/> also returns <see cref="Unknown{T}"/> and is not sent, because the replicas may have forgotten its
+    /// first attempt.
     /// </returns>
     /// <exception cref="ArgumentException">The outcome belongs to a query, or to a mutation of another client.</exception>
     public async Task<ClientOutcome<T>> RepeatAsync<T>(ClientOutcome<T> outcome, CancellationToken cancel = default)
@@ -291,10 +291,6 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
         request.IsReplaceable = true;
         return request;
     }
-
-    // Replicas of version 0.1.0 would drop the token and leave the network open, so the client does not send such a request.
-    private static Task<ClientOutcome<T>> RefuseUnusedToken<T>() => Task.FromResult<ClientOutcome<T>>(new Rejected<T>(
-        Rejection.From(Code.InvalidArgument) with { Field = Field.Token.Name, Detail = $"{NetworkCommands.UnusedToken}" }, sent: null));
 
     private Task<ClientOutcome<T>> AskAsync<T>(Call<T> query, QueryOptions? options, CancellationToken cancel) => AskAsync(_channel, query, options, Limit, cancel);
 

@@ -51,14 +51,12 @@ internal sealed record HealthCheck(string Name, string Subject, string? Problem)
         }
 
         // Cluster time can be behind without a fault: an idle cluster advances it once a minute, and a lagging replica knows an older value.
-        // A leader of an older release does not report its clock and does not advance cluster time in its first minute.
-        var mayBeBehind = reports.Any(report => report.Status is { Clock: null } status && status.Leader == status.Replica);
         var nearest = statuses.Select(status => TimeSpan.FromMilliseconds(status.ClusterTime!.Value - status.Clock!.Value)).MinBy(ahead => ahead.Duration());
         yield return new("cluster_time", Cluster, nearest switch
         {
             _ when nearest > ClockTolerance =>
                 $"{Distance(nearest)} the replicas' clocks, so signed writes are rejected: 'membership cluster correct-time' sets it back",
-            _ when nearest < -3 * ClockTolerance && !mayBeBehind =>
+            _ when nearest < -3 * ClockTolerance =>
                 $"{Distance(nearest)} the replicas' clocks, so signed writes are rejected: 'membership cluster transfer-leader' corrects it",
             _ => null,
         });
@@ -89,7 +87,7 @@ internal sealed record HealthCheck(string Name, string Subject, string? Problem)
         if (ReplicaAnswer.ToleranceOf(replicas) is { } tolerance)
             yield return new("all_voters", Cluster, tolerance.HealthyVoters < tolerance.Voters ? $"{tolerance}" : null) { IsAdvice = true };
 
-        // The comparison leaves out replicas that do not respond or have an older release, because they report no value.
+        // The comparison leaves out replicas that do not respond or have no secret, because they report no value.
         var used = replicas.Select(replica => replica.SecretId).OfType<string>().ToHashSet();
         yield return new("same_secret", Cluster, DifferenceOf(replicas, replica => replica.SecretId))
         {

@@ -17,9 +17,6 @@ namespace Membership.Cli.Commands;
 /// </remarks>
 internal static class SecretCommands
 {
-    // Earlier releases give the signing keys of a new secret other ids, so the cluster must have left them for good.
-    private const uint SinceStateVersion = 10;
-
     private static readonly Argument<string> SecretFile = new("FILE") { Description = "the cluster secret file" };
     private static readonly Option<bool> Force = new("--force")
     {
@@ -100,8 +97,6 @@ internal static class SecretCommands
     private static async Task RequireInUseAsync(ClusterSecret secret, RegistryConnection registry, CancellationToken cancel)
     {
         var replicas = (await registry.Client.GetClusterStatusAsync(cancel)).Require().Where(replica => replica.Role != "removed").ToList();
-        if (replicas.Max(replica => replica.Progress?.Version) is < SinceStateVersion and var version)
-            throw TooEarly($"the state has version {version}, complete the upgrade to version {SinceStateVersion}, and remove the hold");
         var behind = replicas.Where(replica => (replica.SecretId, replica.OtherSecretId) != (secret.Id, secret.Other?.Id)).Select(replica => replica.Replica).ToList();
         if (behind.Count > 0)
             throw TooEarly($"not every replica runs with this file, start {string.Join(" and ", behind)} with it, or remove a replica that is lost");

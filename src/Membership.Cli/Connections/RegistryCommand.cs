@@ -36,10 +36,6 @@ internal class RegistryCommand(
         {
             throw RegistryErrors.Of(e, registry.EndPoints);
         }
-        catch (NotSupportedException e)
-        {
-            throw new ToolException(ExitCode.Refused, Code.UnknownCommand.ToName(), $"{e.Message.TrimEnd('.')}, {Advice.For(Code.UnknownCommand)}");
-        }
         catch (PlaintextTokenException e)
         {
             throw ToolException.WrongArgument($"{e.Message.TrimEnd('.')}, set --tls or, at your own risk, --insecure-plaintext");

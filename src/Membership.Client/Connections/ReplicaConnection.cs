@@ -336,7 +336,7 @@ internal sealed class ReplicaConnection : IThreadPoolWorkItem, IDisposable
         return false;
     }
 
-    // A replica of an older release sends all answers in order and without numbers. Such an answer belongs to the oldest request.
+    // A replica cannot number its answer to a request that it could not parse. Such an answer belongs to the oldest request.
     private int IndexOf(Answer answer)
     {
         if (answer.Call is not { } call) return _pending.Count > 0 ? 0 : -1;

@@ -3,7 +3,7 @@ using Membership.Events;
 
 namespace Membership.Client;
 
-/// <summary>Sends the queries of a preview. They return null on failure, because a missing right or an older server must not fail the change itself.</summary>
+/// <summary>Sends the queries of a preview. They return null on failure, because a missing right must not fail the change itself.</summary>
 internal sealed class OptionalReads(IMembership membership, CancellationToken cancel)
 {
     /// <summary>Reports a transient failure; null for none. Later queries are skipped, so that their timeouts do not add up.</summary>
@@ -74,10 +74,6 @@ internal sealed class OptionalReads(IMembership membership, CancellationToken ca
         catch (MembershipRequestException e)
         {
             if (e.MayRetry) Warning = $"the preview is incomplete, because a query failed with {e.CodeName}";
-            return null;
-        }
-        catch (NotSupportedException)
-        {
             return null;
         }
     }

@@ -117,8 +117,7 @@ internal sealed class RequestSender(ReplicaSelector replicas, MembershipClientOp
         return SendResult.Of((reason ?? Rejection.From(Code.Unavailable)) with { Failures = failures.Among(options.Replicas) }, attempts);
     }
 
-    // Returns false when a query has relied on a signer that the replica did not use. The connection may be new, and a replica of an older release then answers
-    // as for a caller without a credential.
+    // Returns false when a query has relied on a signer that the replica did not use, for example because the connection is new.
     private static bool LearnSigner(ReplicaLink link, SealedRequest request, Answer answer)
     {
         if (request is { Proves: null, ReliesOnConnection: false }) return true;

@@ -17,9 +17,6 @@ internal static class AnswerParts
 
     public static NetworkId Network<T>(this Fields<T> a, Func<T, NetworkId> get) => a.Take(Field.NetworkId, get);
 
-    /// <summary>Takes a flag that a receiver regards as false when it is missing.</summary>
-    public static bool Flag<T>(this Fields<T> a, Field<bool> field, Func<T, bool> get) => a.Take(field, get, ifMissing: false);
-
     /// <summary>Takes a time that the sender has in Unix ms. The wire has whole seconds.</summary>
     public static DateTimeOffset Time<T>(this Fields<T> a, Field<long> field, Func<T, long> get) =>
         DateTimeOffset.FromUnixTimeSeconds(a.Of(get).Take(field, ms => ms / 1000));

@@ -65,7 +65,7 @@ internal static class ClusterCommands
             CommitIndex = a.Take(Field.Commit, x => x.Value.CommitIndex),
             AppliedIndex = a.Take(Field.Applied, x => x.Value.AppliedIndex),
             Digest = a.Take(Field.Digest, x => x.Value.Digest),
-            Lag = a.Take(Field.Lag, x => x.Value.Lag, ifMissing: 0),
+            Lag = a.Take(Field.Lag, x => x.Value.Lag),
             LagMs = a.Maybe(Field.LagMs, x => x.Value.LagMs),
             Version = a.Take(Field.Version, x => x.Value.Version),
             ClusterTime = a.Maybe(Field.ClusterTime, x => x.Value.ClusterTime),
@@ -113,7 +113,7 @@ internal static class ClusterCommands
         find: null,
         answer: a => new(
             a.Take(Field.Index, x => x.Value.Index), a.Take(Field.Size, x => x.Value.Size), a.Take(Field.Sha256, x => x.Value.Sha256),
-            a.Take(Field.Offset, x => x.Value.Offset), a.Take(Field.Data, x => x.Value.Data), a.Flag(Field.More, x => x.Value.HasMore)),
+            a.Take(Field.Offset, x => x.Value.Offset), a.Take(Field.Data, x => x.Value.Data), a.Take(Field.More, x => x.Value.HasMore)),
         CommandOrder.Exclusive)
     {
         IsPlain = false,

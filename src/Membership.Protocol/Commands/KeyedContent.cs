@@ -12,9 +12,6 @@ namespace Membership.Protocol.Requests;
 /// </remarks>
 internal sealed class KeyedContent
 {
-    /// <summary>The first state version in which every replica knows these fingerprints.</summary>
-    public const uint SinceVersion = StateVersions.Repetitions;
-
     private readonly Fingerprint _ofMutation;
     private readonly Func<Fingerprint> _ofSentBytes;
     private readonly bool _isOfRequest;
@@ -25,11 +22,8 @@ internal sealed class KeyedContent
         Fingerprint = _ofMutation with { Low = (ofTokens ?? _ofMutation).Low };
     }
 
-    /// <summary>The fingerprint to store since <see cref="SinceVersion"/>.</summary>
+    /// <summary>The fingerprint to store.</summary>
     public Fingerprint Fingerprint { get; }
-
-    /// <summary>The fingerprint to store while a replica of version 0.4.0 may receive the repetition.</summary>
-    public Fingerprint EarlierFingerprint => _ofSentBytes();
 
     /// <summary>Returns true when the id stands for an idempotency key.</summary>
     public static bool IsKey(RequestId id) => id.IsOfKey;
@@ -55,7 +49,7 @@ internal sealed class KeyedContent
 
     // Tokens are compared only when both sides had them as text.
     private bool Matches(Fingerprint stored) =>
-        (_isOfRequest ? stored == Fingerprint || stored == _ofMutation : stored.High == _ofMutation.High) || stored == EarlierFingerprint;
+        (_isOfRequest ? stored == Fingerprint || stored == _ofMutation : stored.High == _ofMutation.High) || stored == _ofSentBytes();
 
     private static Fingerprint HashOf(Mutation mutation) => new Proposal(default, default, Actor.Admin(), mutation).WithFingerprint().Fingerprint;
 

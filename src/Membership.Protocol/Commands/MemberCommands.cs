@@ -31,7 +31,7 @@ internal static class MemberCommands
         var address = a.Take(Field.Address, m => m.Address);
         var role = a.Maybe(Field.Role, m => m.Address.Network.IsBackbone ? null : m.Role) ?? Role.None;
         var tags = a.Maybe(Field.MemberTags, m => m.Address.Network.IsBackbone ? null : m.Tags) ?? [];
-        var (taskExec, joinedAt) = (a.Flag(Field.TaskExec, m => m.TaskExec), a.Time(Field.JoinedAt, m => m.JoinedAt));
+        var (taskExec, joinedAt) = (a.Take(Field.TaskExec, m => m.TaskExec), a.Time(Field.JoinedAt, m => m.JoinedAt));
         var (expiresAt, isTemporary) = (a.MaybeTime(Field.ExpiresAt, m => m.ExpiresAt), a.IfTrue(Field.Temporary, m => m.IsTemporary));
         var ownExpiresAt = a.MaybeTime(Field.OwnExpiresAt, m => m.OwnExpiresAt == m.ExpiresAt ? null : m.OwnExpiresAt);
         return new(address, role, tags, taskExec, joinedAt)
@@ -120,7 +120,7 @@ internal static class MemberCommands
         "set_member_suspended", "Suspends or resumes a member.", Credential.Any, CommandOrder.Pipelined,
         request: f => new SetMemberSuspended(
             f.MutatedNetwork(i => i.Network), f.Target(i => i.Target), f.Take(Field.Suspended, i => i.Suspended), f.ActingNode()),
-        answer: a => new(a.Network(x => x.Mutation.Network), a.Take(Field.Target, x => x.Mutation.Target), a.Flag(Field.Suspended, x => x.Mutation.Suspended)));
+        answer: a => new(a.Network(x => x.Mutation.Network), a.Take(Field.Target, x => x.Mutation.Target), a.Take(Field.Suspended, x => x.Mutation.Suspended)));
 
     public static readonly Change<Tagged, SetMemberTags, MemberTags> SetMemberTags = new(
         "set_member_tags", "Replaces a member's tags.", Credential.Any, CommandOrder.Pipelined,

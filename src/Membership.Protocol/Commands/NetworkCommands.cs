@@ -15,7 +15,7 @@ namespace Membership.Protocol.Commands;
 internal static class NetworkCommands
 {
     /// <summary>The problem of a request whose join token would protect nothing.</summary>
-    internal static readonly FieldProblem UnusedToken = new(Field.Token.Name, "has no effect in an open network: set join_rule to token, or send no token");
+    private static readonly FieldProblem UnusedToken = new(Field.Token.Name, "has no effect in an open network: set join_rule to token, or send no token");
 
     /// <summary>The keys of an item of <c>set_rbac_preassignments</c>.</summary>
     internal static readonly KnownKeys PreAssignmentKeys = new([Field.ExternalId.Name, Field.Role.Name], "a pre-assigned role");
@@ -42,7 +42,7 @@ internal static class NetworkCommands
         var (id, name) = (a.Take(Field.Id, n => n.Id), a.Take(Field.Name, n => n.Name));
         var rule = a.Take(Field.JoinRule, n => n.JoinRule == JoinRule.Approval ? JoinRule.Invite : n.JoinRule);
         if (a.IfTrue(Field.Approval, n => n.JoinRule == JoinRule.Approval)) rule = JoinRule.Approval;
-        var (enterprise, created) = (a.Flag(Field.Enterprise, n => n.Enterprise), a.Time(Field.Created, n => n.CreatedAt));
+        var (enterprise, created) = (a.Take(Field.Enterprise, n => n.Enterprise), a.Time(Field.Created, n => n.CreatedAt));
         var members = a.Maybe(Field.Members, n => (uint?)n.Members);
         var maxMembers = a.Maybe(Field.MaxMembers, n => n.Policy.MaxMembers == 0 ? null : (uint)n.Policy.MaxMembers) ?? 0;
         var description = a.Maybe(Field.Description, n => n.Policy.Description.Length == 0 ? null : n.Policy.Description) ?? "";
@@ -63,7 +63,7 @@ internal static class NetworkCommands
         {
             var (network, name) = (a.Network(x => x.Results.Network), a.Take(Field.Name, x => x.Mutation.Name));
             a.Give(Field.JoinRule, x => x.Mutation.JoinRule);
-            return new(network, name, a.Flag(Field.Enterprise, x => x.Mutation.Enterprise), a.IfTrue(Field.Managed, x => x.Mutation.Rules is not null));
+            return new(network, name, a.Take(Field.Enterprise, x => x.Mutation.Enterprise), a.IfTrue(Field.Managed, x => x.Mutation.Rules is not null));
         })
     {
         Finish = (asked, created) => created with { JoinRule = asked.JoinRule },
@@ -88,7 +88,7 @@ internal static class NetworkCommands
     public static readonly Change<(NetworkRef Network, bool Enterprise), SetNetworkEnterprise, NetworkEnterprise> SetNetworkEnterprise = new(
         "set_network_enterprise", "Enables or disables a network's enterprise features.", Credential.Admin, CommandOrder.Pipelined,
         request: f => new SetNetworkEnterprise(f.MutatedNetwork(i => i.Network), f.Take(Field.Enterprise, i => i.Enterprise)),
-        answer: a => new(a.Network(x => x.Mutation.Network), a.Flag(Field.Enterprise, x => x.Mutation.Enterprise)));
+        answer: a => new(a.Network(x => x.Mutation.Network), a.Take(Field.Enterprise, x => x.Mutation.Enterprise)));
 
     public static readonly Change<(NetworkRef Network, JoinRule Rule, string? Token), SetJoinRule, NetworkJoinRule> SetJoinRule = new(
         "set_join_rule", "Sets who may join a network.", Credential.Any, CommandOrder.ChangesCredential,

@@ -49,7 +49,7 @@ internal static class NodeCommands
     public static readonly Change<(NodeId Node, bool Enabled), SetTaskExec, NodeTaskExec> SetTaskExec = new(
         "set_task_exec", "Sets whether a node executes tasks.", Credential.Any, CommandOrder.Pipelined,
         request: f => new SetTaskExec(f.Node(i => i.Node), f.Take(Field.Enabled, i => i.Enabled)),
-        answer: a => new(a.Take(Field.NodeId, x => x.Results.Node), a.Flag(Field.TaskExec, x => x.Mutation.Enabled)))
+        answer: a => new(a.Take(Field.NodeId, x => x.Results.Node), a.Take(Field.TaskExec, x => x.Mutation.Enabled)))
     {
         Challenge = m => new(m.Node, SignedText.SetTaskExec(m.Node)),
     };
@@ -75,7 +75,7 @@ internal static class NodeCommands
     public static readonly Change<(NodeId Node, bool Suspended), SetNodeSuspended, NodeSuspension> SetNodeSuspended = new(
         "set_node_suspended", "Suspends a node in all its networks, or resumes it.", Credential.Admin, CommandOrder.Pipelined,
         request: f => new SetNodeSuspended(f.Node(i => i.Node), f.Take(Field.Suspended, i => i.Suspended)),
-        answer: a => new(a.Take(Field.NodeId, x => x.Mutation.Node), a.Flag(Field.Suspended, x => x.Mutation.Suspended)));
+        answer: a => new(a.Take(Field.NodeId, x => x.Mutation.Node), a.Take(Field.Suspended, x => x.Mutation.Suspended)));
 
     public static readonly Question<NodeId, GetNode, NodeAnswer, NodeInfo> GetNode = new(
         "get_node", "Returns a node with its networks.",
@@ -97,12 +97,12 @@ internal static class NodeCommands
     };
 
     private static NodeRegistration Registration<T>(Fields<Applied<T>> a) =>
-        new(a.Take(Field.NodeId, x => x.Results.Node), a.Flag(Field.Existing, x => x.Results.Existed));
+        new(a.Take(Field.NodeId, x => x.Results.Node), a.Take(Field.Existing, x => x.Results.Existed));
 
     private static NodeInfo Node(Fields<NodeAnswer> a)
     {
         var (id, key, version) = (a.Take(Field.NodeId, n => n.Id), a.Take(Field.PublicKey, n => n.PublicKey), a.Take(Field.KeyVersion, n => n.KeyVersion));
-        var (taskExec, registeredAt) = (a.Flag(Field.TaskExec, n => n.TaskExec), a.Time(Field.RegisteredAt, n => n.RegisteredAt));
+        var (taskExec, registeredAt) = (a.Take(Field.TaskExec, n => n.TaskExec), a.Time(Field.RegisteredAt, n => n.RegisteredAt));
         var (expiresAt, lifetime) = (a.MaybeTime(Field.ExpiresAt, n => n.ExpiresAt), a.Maybe(Field.LifetimeS, n => n.LifetimeS == 0 ? null : n.LifetimeS));
         return new(id, key, version, taskExec, registeredAt, a.Take(NetworkIds, n => n.Networks), a.Maybe(Field.ExternalId, n => n.ExternalId))
         {

@@ -28,11 +28,11 @@ internal static class ValueCommands
     // A later release may know further scopes.
     private static readonly Shape<ValueDeclaration, ValueDeclaration> Declaration = new("ValueDeclaration", a => new(a.Take(Field.Name, d => d.Name))
     {
-        Unique = a.Flag(Field.Unique, d => d.Unique),
+        Unique = a.Take(Field.Unique, d => d.Unique),
         Readers = Readers(a.Of(d => d.Readers)),
         Writers = a.Take(Field.Writers, d => d.Writers),
         MaxBytes = a.Take(Field.MaxBytes, d => d.MaxBytes),
-        Quiet = a.Flag(Field.Quiet, d => d.Quiet),
+        Quiet = a.Take(Field.Quiet, d => d.Quiet),
         Scopes = ScopeKindsText.TryParse(a.Maybe(Field.Scopes, d => d.Scopes == ScopeKinds.Any ? null : d.Scopes.ToTexts()) ?? [], out var kinds) ? kinds : ScopeKinds.Any,
     });
 
@@ -55,7 +55,7 @@ internal static class ValueCommands
     public static readonly Change<(ScopeRef Scope, string Name, ValueContent Content), SetValue, ValueChange> SetValue = new(
         "set_value", "Stores an application value.", Credential.Any, CommandOrder.Pipelined,
         request: f => new SetValue(f.Scope(i => i.Scope), f.Take(Field.Name, i => i.Name), Content(f.Of(i => Valid(i.Content)), takesJson: true, isRequest: true)),
-        answer: a => new(a.Take(Field.Name, x => x.Mutation.Name), a.Flag(Field.Existing, x => x.Results.Existed)))
+        answer: a => new(a.Take(Field.Name, x => x.Mutation.Name), a.Take(Field.Existing, x => x.Results.Existed)))
     {
         Example = Field.Text,
     };
@@ -63,13 +63,13 @@ internal static class ValueCommands
     public static readonly Change<(ScopeRef Scope, string Name), RemoveValue, ValueChange> RemoveValue = new(
         "remove_value", "Deletes an application value.", Credential.Any, CommandOrder.Pipelined,
         request: f => new RemoveValue(f.Scope(i => i.Scope), f.Take(Field.Name, i => i.Name)),
-        answer: a => new(a.Take(Field.Name, x => x.Mutation.Name), a.Flag(Field.Existing, x => x.Results.Existed)));
+        answer: a => new(a.Take(Field.Name, x => x.Mutation.Name), a.Take(Field.Existing, x => x.Results.Existed)));
 
     public static readonly Change<(ScopeRef Scope, string Name, uint First, uint Last), AllocateValue, AllocatedValue> AllocateValue = new(
         "allocate_value", "Allocates a free number to a node or member as a unique value.", Credential.Any, CommandOrder.Pipelined,
         request: f => new AllocateValue(
             f.Holder(i => i.Scope), f.Take(Field.Name, i => i.Name), f.Take(Field.First, i => i.First), f.Take(Field.Last, i => i.Last)),
-        answer: a => new(a.Take(Allocated, x => x.Results.Allocated), a.Flag(Field.Existing, x => x.Results.Existed)));
+        answer: a => new(a.Take(Allocated, x => x.Results.Allocated), a.Take(Field.Existing, x => x.Results.Existed)));
 
     public static readonly Question<(ScopeRef Scope, string Name), GetValue, StoredValue, StoredValue> GetValue = new(
         "get_value", "Returns an application value.",

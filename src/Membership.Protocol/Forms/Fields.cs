@@ -22,10 +22,6 @@ internal readonly struct Fields<TFrom>(Message message, TFrom from)
     /// <summary>Takes a required field.</summary>
     public T Take<T>(Field<T> field, Func<TFrom, T> get) => message.HasSender ? message.Send(field, get(from)) : message.Receive(field);
 
-    /// <summary>Takes a field that this release always sends, and that an earlier release may omit.</summary>
-    public T Take<T>(Field<T> field, Func<TFrom, T> get, T ifMissing) =>
-        message.HasSender ? message.Send(field, get(from)) : message.Has(field, isRequired: true) ? message.Receive(field) : ifMissing;
-
     /// <summary>Takes an optional field. Without <paramref name="get"/>, only other clients than that of .NET send it.</summary>
     public T? Maybe<T>(Field<T> field, Func<TFrom, T?>? get = null)
         where T : struct =>

@@ -38,7 +38,7 @@ public sealed record CreatedJoinKey(NetworkId Network, uint KeyId, string Key)
 {
     /// <summary>
     /// The expiry of the key, to the second; null for none. For an expiry that was given as a duration, it is also null in a dry run, and in a retry after
-    /// the key was removed. Replicas before version 0.5.0 do not report it.
+    /// the key was removed.
     /// </summary>
     public DateTimeOffset? ExpiresAt { get; init; }
 

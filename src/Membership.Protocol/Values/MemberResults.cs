@@ -20,7 +20,6 @@ public sealed record Admission(NetworkId Network, NodeAddress Address, Role Role
     public DateTimeOffset? ExpiresAt { get; init; }
 
     /// <summary>True when the new member is suspended, for example because it was suspended when it last left the network.</summary>
-    /// <remarks>Replicas before version 0.9.0 do not report it.</remarks>
     public bool IsSuspended { get; init; }
 }
 
@@ -35,10 +34,8 @@ public sealed record TargetOfNetwork(NetworkId Network, NodeId Target);
 /// <param name="Role">The role.</param>
 public sealed record MemberRole(NetworkId Network, NodeId Target, Role Role)
 {
-    private readonly Uncompared<DateTimeOffset?> _expiresAt;
-
-    /// <summary>After an approval by a guest: the expiry that the new member has inherited, to the second. Otherwise null. Equality ignores it.</summary>
-    public DateTimeOffset? ExpiresAt { get => _expiresAt.Value; init => _expiresAt = new(value); }
+    /// <summary>After an approval by a guest: the expiry that the new member has inherited, to the second. Otherwise null.</summary>
+    public DateTimeOffset? ExpiresAt { get; init; }
 
     /// <summary>True when the member is suspended, so that its role gives it no rights.</summary>
     /// <remarks>Queries, approvals and <c>set_member</c> report it. Promotions and demotions do not.</remarks>
@@ -75,8 +72,6 @@ public sealed record OwnershipTransfer(NetworkId Network, NodeId OldOwner, NodeI
 /// <param name="JoinedAt">The cluster time when the node joined the network, to the second. On the backbone, the time when the node was registered.</param>
 public sealed record MemberInfo(NodeAddress Address, Role Role, ImmutableArray<string> Tags, bool TaskExec, DateTimeOffset JoinedAt)
 {
-    private readonly Uncompared<Setter?> _tagsSetBy;
-    private readonly Uncompared<Setter?> _expirySetBy;
     private readonly Uncompared<DateTimeOffset?> _renewedAt;
 
     /// <summary>The member's node id. JSON omits it, because it is part of <see cref="Address"/>.</summary>
@@ -98,11 +93,11 @@ public sealed record MemberInfo(NodeAddress Address, Role Role, ImmutableArray<s
     /// <summary>The expiry of the membership itself, to the second; null for none. Its node may expire earlier.</summary>
     public DateTimeOffset? OwnExpiresAt { get; init; }
 
-    /// <summary>The origin of the tags; null if it is unknown or there is none, or if the caller does not manage the network. Equality ignores it.</summary>
-    public Setter? TagsSetBy { get => _tagsSetBy.Value; init => _tagsSetBy = new(value); }
+    /// <summary>The origin of the tags; null if it is unknown or there is none, or if the caller does not manage the network.</summary>
+    public Setter? TagsSetBy { get; init; }
 
-    /// <summary>The origin of the membership's expiry, or the caller that has removed it. Null and ignored as <see cref="TagsSetBy"/> is.</summary>
-    public Setter? ExpirySetBy { get => _expirySetBy.Value; init => _expirySetBy = new(value); }
+    /// <summary>The origin of the membership's expiry, or the caller that has removed it. Null when <see cref="TagsSetBy"/> would be.</summary>
+    public Setter? ExpirySetBy { get; init; }
 
     /// <summary>The node's <see cref="NodeInfo.RenewedAt"/>, in a list that has a node selection. Otherwise null. Equality ignores it.</summary>
     public DateTimeOffset? RenewedAt { get => _renewedAt.Value; init => _renewedAt = new(value); }

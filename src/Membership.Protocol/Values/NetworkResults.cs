@@ -74,14 +74,11 @@ public sealed record NetworkInfo(
     RuleSet? Rules,
     bool HasExprPolicy)
 {
-    private readonly Uncompared<NodeId?> _joinTokenSetBy;
-    private readonly Uncompared<NodeId?> _adminTokenSetBy;
+    /// <summary>The node that has set the join token; null if no node has, or if the caller does not manage the network.</summary>
+    public NodeId? JoinTokenSetBy { get; init; }
 
-    /// <summary>The node that has set the join token; null if no node has, or if the caller does not manage the network. Equality ignores it.</summary>
-    public NodeId? JoinTokenSetBy { get => _joinTokenSetBy.Value; init => _joinTokenSetBy = new(value); }
-
-    /// <summary>The node that has set the admin token; null if no node has, or if the caller does not manage the network. Equality ignores it.</summary>
-    public NodeId? AdminTokenSetBy { get => _adminTokenSetBy.Value; init => _adminTokenSetBy = new(value); }
+    /// <summary>The node that has set the admin token; null if no node has, or if the caller does not manage the network.</summary>
+    public NodeId? AdminTokenSetBy { get; init; }
 
     /// <summary>Determines which members are peers.</summary>
     public PeerRules PeerRules { get; init; } = PeerRules.Everybody;

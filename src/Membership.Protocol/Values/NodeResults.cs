@@ -39,7 +39,6 @@ public sealed record NodeInfo(
     ImmutableArray<NetworkId> Networks,
     string? ExternalId)
 {
-    private readonly Uncompared<Setter?> _lifetimeSetBy;
     private readonly Uncompared<DateTimeOffset?> _renewedAt;
 
     /// <summary>For admins: the former keys that the registry keeps, the newest first. Empty for other callers.</summary>
@@ -52,11 +51,11 @@ public sealed record NodeInfo(
     public TimeSpan? Lifetime { get; init; }
 
     /// <summary>When an ephemeral node last renewed its lease, to the second; null for other nodes. Equality ignores it.</summary>
-    /// <remarks>A cluster outage pauses leases, and moves this time later by as much. Replicas before version 1.1.0 do not report it.</remarks>
+    /// <remarks>A cluster outage pauses leases, and moves this time later by as much.</remarks>
     public DateTimeOffset? RenewedAt { get => _renewedAt.Value; init => _renewedAt = new(value); }
 
-    /// <summary>For admins: who has set or removed the lifetime; null if that is unknown or nobody has. Equality ignores it.</summary>
-    public Setter? LifetimeSetBy { get => _lifetimeSetBy.Value; init => _lifetimeSetBy = new(value); }
+    /// <summary>For admins: who has set or removed the lifetime; null if that is unknown or nobody has.</summary>
+    public Setter? LifetimeSetBy { get; init; }
 
     /// <summary>True when the node is suspended in all its networks.</summary>
     public bool IsSuspended { get; init; }

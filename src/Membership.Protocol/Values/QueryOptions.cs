@@ -29,7 +29,7 @@ public record QueryOptions
     public ulong? MinRevision { get; init; }
 
     /// <summary>
-    /// The revision of a state that the replica keeps for several queries; 0 makes the replica keep its current state. Older replicas ignore this field.
+    /// The revision of a state that the replica keeps for several queries; 0 makes the replica keep its current state.
     /// </summary>
     internal ulong? AtRevision { get; init; }
 }

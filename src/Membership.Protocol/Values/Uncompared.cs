@@ -1,6 +1,6 @@
 namespace Membership.Client;
 
-/// <summary>Holds a property that the equality of its record ignores. So values that were equal in an earlier release stay equal.</summary>
+/// <summary>Holds a property that the equality of its record ignores, such as a time that changes with every renewal.</summary>
 internal readonly record struct Uncompared<T>(T Value)
 {
     public bool Equals(Uncompared<T> other) => true;

@@ -20,7 +20,7 @@ public abstract record WatchItem
 
     /// <summary>
     /// The cluster that the revisions belong to. Store it with <see cref="NextRevision"/>, for <c>WatchFilter.HistoryOf</c>. A restored registry is
-    /// another cluster. Null with replicas of version 0.1.0.
+    /// another cluster.
     /// </summary>
     public string? Cluster { get; internal init; }
 }

@@ -22,7 +22,7 @@ internal readonly struct RequestedChange
         if (request.RequestId is { } id && request.Content != RequestContent.OfOneProcess)
         {
             Keyed = KeyedContent.IsKey(id) ? KeyedContent.Of(command, request.Content, secret, replica.ClusterId) : null;
-            Fingerprint = Keyed is null ? secret.FingerprintOf(request.Content) : replica.KeyedProposals.FingerprintOf(Keyed);
+            Fingerprint = Keyed?.Fingerprint ?? secret.FingerprintOf(request.Content);
         }
 
         JoinKeys = command.CreatesJoinKey ? JoinKeysOf(actor, Fingerprint) : null;

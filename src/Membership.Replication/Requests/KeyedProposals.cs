@@ -7,17 +7,14 @@ namespace Membership.Replication.Requests;
 /// The state machine compares fingerprints for equality, but one change can have several (<see cref="KeyedContent"/>). If the key was stored with another
 /// fingerprint of the same change, the proposal is sent again with that fingerprint. Thread-safe.
 /// </remarks>
-internal sealed class KeyedProposals(ProposalChecks checks, MembershipStore store, ReadBarrier reads)
+internal sealed class KeyedProposals(MembershipStore store, ReadBarrier reads)
 {
-    /// <summary>Returns the fingerprint with which a new key is stored.</summary>
-    public Fingerprint FingerprintOf(KeyedContent content) => checks.HasVersion(KeyedContent.SinceVersion) ? content.Fingerprint : content.EarlierFingerprint;
-
     /// <summary>Sends a proposal that has a valid shape and no fingerprint. The fingerprint is computed from the mutation.</summary>
     public Task<Outcome> SendAsync(Proposal proposal, Func<Proposal, Task<Outcome>> send, CancellationToken token)
     {
         if (!KeyedContent.IsKey(proposal.RequestId)) return send(proposal.WithFingerprint());
         var content = KeyedContent.Of(proposal.Mutation);
-        return SendAsync(proposal with { Fingerprint = FingerprintOf(content) }, content, send, canGoElsewhere: false, token);
+        return SendAsync(proposal with { Fingerprint = content.Fingerprint }, content, send, canGoElsewhere: false, token);
     }
 
     /// <summary>Sends a proposal that has a key and a fingerprint. The first call of <paramref name="send"/> happens before this method returns.</summary>

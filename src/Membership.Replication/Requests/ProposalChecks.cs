@@ -21,7 +21,7 @@ internal sealed class ProposalChecks(MembershipStore store, ReadBarrier reads, T
     public uint? Hold { get; init; }
 
     /// <summary>Gives proposals their fingerprints.</summary>
-    public KeyedProposals Keyed => field ??= new(this, store, reads);
+    public KeyedProposals Keyed => field ??= new(store, reads);
 
     /// <summary>Returns the proposal with the verdicts on its keys and documents, and with the key version of its actor.</summary>
     /// <param name="proposal">A proposal whose shape is valid.</param>

@@ -13,7 +13,6 @@ internal sealed partial class ClusterPoller(Lazy<MembershipReplica> replica, Tim
     // After a pause without open pages, the last result is discarded. Otherwise the next page would show old changes as new.
     private static readonly TimeSpan ForgottenAfter = TimeSpan.FromSeconds(30);
 
-    private readonly DigestComparison _digests = new();
     private volatile ClusterView? _latest;
     private long _lastPoll;
     private int _isPolling;
@@ -41,7 +40,7 @@ internal sealed partial class ClusterPoller(Lazy<MembershipReplica> replica, Tim
             Interlocked.Exchange(ref _lastPoll, TimeProvider.System.GetTimestamp());
             var reading = MeasureReadAsync();
             var reports = await replica.Value.ClusterStatusAsync();
-            var view = ClusterView.Of(replica.Value, reports, _digests.Compare(reports), time.GetUtcNow().ToUnixTimeMilliseconds());
+            var view = ClusterView.Of(replica.Value, reports, DigestComparison.Compare(reports), time.GetUtcNow().ToUnixTimeMilliseconds());
             _latest = view with { ReadMs = await reading };
         }
         catch (Exception e)

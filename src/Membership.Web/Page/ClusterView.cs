@@ -98,20 +98,13 @@ internal sealed record FiguresView(
     long Term, long Commit, long Applied, long Lag, ulong Revision, string Digest, string Match, long SnapshotIndex, long? SnapshotAge);
 
 /// <summary>Compares the digests of replicas that have applied the same log index. Digests at different indexes cannot be compared.</summary>
-/// <remarks>Not thread-safe.</remarks>
-internal sealed class DigestComparison
+internal static class DigestComparison
 {
-    private HashSet<(string Replica, long Index, StateDigest Digest)> _odd = [];
-
     /// <summary>Returns the results. The keys are the ids of the replicas.</summary>
-    public Dictionary<string, DigestMatch> Compare(ImmutableArray<ReplicaReport> reports)
-    {
-        var former = _odd;
-        _odd = [];
-        return reports.ToDictionary(report => report.Address.Id, report => MatchOf(report, reports, former));
-    }
+    public static Dictionary<string, DigestMatch> Compare(ImmutableArray<ReplicaReport> reports) =>
+        reports.ToDictionary(report => report.Address.Id, report => MatchOf(report, reports));
 
-    private DigestMatch MatchOf(ReplicaReport report, ImmutableArray<ReplicaReport> reports, HashSet<(string, long, StateDigest)> former)
+    private static DigestMatch MatchOf(ReplicaReport report, ImmutableArray<ReplicaReport> reports)
     {
         if (report.Digest is not { } digest) return DigestMatch.Unknown;
         if (report.Health.Contains("diverged")) return DigestMatch.Differs;
@@ -120,13 +113,7 @@ internal sealed class DigestComparison
 
         // Two of five replicas can have the same wrong state.
         var groups = others.Append(report).CountBy(other => other.Digest!.Value).ToDictionary();
-        if (groups[digest] > 1 && groups[digest] == groups.Values.Max()) return DigestMatch.Same;
-
-        // During an upgrade, an older replica may report an index and a digest that do not belong together. A difference therefore counts only when two
-        // reports in a row show it.
-        var pair = (report.Address.Id, report.AppliedIndex, digest);
-        _odd.Add(pair);
-        return former.Contains(pair) ? DigestMatch.Differs : DigestMatch.Unknown;
+        return groups[digest] > 1 && groups[digest] == groups.Values.Max() ? DigestMatch.Same : DigestMatch.Differs;
     }
 }
 

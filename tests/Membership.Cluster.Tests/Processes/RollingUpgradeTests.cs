@@ -1,11 +1,10 @@
 using Membership.State;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Membership.Cluster.Tests.Processes;
 
 /// <summary>Three processes of the last release are upgraded one after another under load.</summary>
-public sealed class RollingUpgradeTests(ITestOutputHelper output)
+public sealed class RollingUpgradeTests
 {
     private const int Workers = 4;
     private const int AcknowledgementsBetween = 200;

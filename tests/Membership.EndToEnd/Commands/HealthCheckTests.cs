@@ -111,14 +111,6 @@ public sealed class HealthCheckTests
     }
 
     [Fact]
-    public void Cluster_time_can_be_behind_under_a_leader_of_an_older_release()
-    {
-        var rested = Status("a", leader: "b") with { Clock = Now.ToUnixTimeMilliseconds(), ClusterTime = Now.AddMinutes(-10).ToUnixTimeMilliseconds() };
-        Assert.All(
-            HealthCheck.OfClocks([new(default!, rested, null), new(default!, Status("b", leader: "b"), null)], Now), check => Assert.Null(check.Problem));
-    }
-
-    [Fact]
     public void Replica_without_a_clock_is_skipped() => Assert.Empty(HealthCheck.OfClocks([new(default!, null, "unavailable")], default));
 
     private static StatusAnswer Status(string replica, string leader) => new()

@@ -79,7 +79,7 @@ internal sealed class BusyReplica : IAsyncDisposable
             await ReadCallAsync(stream);
             var call = await ReadCallAsync(stream);
             var answer = Encoding.UTF8.GetBytes(
-                $$"""{"type":"status_ok","revision":1,"cluster":"busy","replica":"late","leader":"late","term":1,"commit":1,"applied":1,"digest":"","version":1,"call":{{call}}}""");
+                $$"""{"type":"status_ok","revision":1,"cluster":"busy","replica":"late","leader":"late","term":1,"commit":1,"applied":1,"digest":"","lag":0,"version":1,"call":{{call}}}""");
             var length = new byte[4];
             BinaryPrimitives.WriteInt32BigEndian(length, answer.Length);
             await stream.WriteAsync((byte[])[.. length, .. answer]);

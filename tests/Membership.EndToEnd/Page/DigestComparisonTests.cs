@@ -15,32 +15,21 @@ public sealed class DigestComparisonTests
     [Fact]
     public void Only_digests_at_the_same_index_are_compared()
     {
-        var found = new DigestComparison().Compare([Report("a", 5, One), Report("b", 5, One), Report("c", 4, Other), Report("d", 5, null)]);
+        var found = DigestComparison.Compare([Report("a", 5, One), Report("b", 5, One), Report("c", 4, Other), Report("d", 5, null)]);
         Assert.Equal(
             [DigestMatch.Same, DigestMatch.Same, DigestMatch.Unknown, DigestMatch.Unknown], found.OrderBy(pair => pair.Key).Select(pair => pair.Value));
     }
 
     [Fact]
-    public void Two_differences_in_a_row_are_reported()
-    {
-        var digests = new DigestComparison();
-        Assert.Equal(DigestMatch.Unknown, digests.Compare([Report("a", 5, One), Report("b", 5, One), Report("c", 5, Other)])["c"]);
-        Assert.Equal(DigestMatch.Differs, digests.Compare([Report("a", 5, One), Report("b", 5, One), Report("c", 5, Other)])["c"]);
-        Assert.Equal(DigestMatch.Unknown, digests.Compare([Report("a", 6, One), Report("b", 6, One), Report("c", 6, Other)])["c"]);
-    }
-
-    [Fact]
     public void Two_equal_replicas_differ_from_three_others()
     {
-        var digests = new DigestComparison();
         ReplicaReport[] reports = [Report("a", 5, One), Report("b", 5, One), Report("c", 5, One), Report("d", 5, Other), Report("e", 5, Other)];
-        digests.Compare([.. reports]);
-        Assert.Equal(["d", "e"], digests.Compare([.. reports]).Where(pair => pair.Value != DigestMatch.Same).Select(pair => pair.Key).Order());
+        Assert.Equal(["d", "e"], DigestComparison.Compare([.. reports]).Where(pair => pair.Value != DigestMatch.Same).Select(pair => pair.Key).Order());
     }
 
     [Fact]
     public void Reported_divergence_counts_immediately() => Assert.Equal(
-        DigestMatch.Differs, new DigestComparison().Compare([Report("a", 5, One), Report("b", 5, One) with { Health = ["diverged"] }])["b"]);
+        DigestMatch.Differs, DigestComparison.Compare([Report("a", 5, One), Report("b", 5, One) with { Health = ["diverged"] }])["b"]);
 
     private static ReplicaReport Report(string id, long applied, StateDigest? digest) => new()
     {

@@ -31,7 +31,7 @@ public sealed class GuestTests(SharedReplica shared)
         var asking = (await at.RegisterAsync()).Id;
         (await at.Admin.RequestJoinAsync(asking, network)).Require();
         var approved = (await at.As(owner).DecideJoinRequestAsync(network, asking, approve: true)).Require();
-        Assert.Equal((new MemberRole(network, asking, Role.Member), expiry), (approved, approved.ExpiresAt));
+        Assert.Equal(new MemberRole(network, asking, Role.Member) { ExpiresAt = expiry }, approved);
     }
 
     [Fact]
@@ -79,7 +79,7 @@ public sealed class GuestTests(SharedReplica shared)
 
     [Theory]
     [MemberData(nameof(Ways))]
-    public async Task The_managers_of_a_network_see_the_setters_and_equality_ignores_them(Way way)
+    public async Task The_managers_of_a_network_see_the_setters(Way way)
     {
         await using var at = await Entrance.OpenAsync(shared.Host, way);
         var (network, owner) = await at.CreateAsync();
@@ -97,7 +97,5 @@ public sealed class GuestTests(SharedReplica shared)
         Assert.Equal([owner.Id, owner.Id, null, null], new[] { managed.JoinTokenSetBy, managed.AdminTokenSetBy, seen.JoinTokenSetBy, seen.AdminTokenSetBy });
         Assert.Equal($"node:{owner.Id} admin admin", $"{listed.TagsSetBy} {listed.ExpirySetBy} {node.LifetimeSetBy}");
         Assert.Null((await at.As(member).ListNodesAsync(network)).Require().Items[1].TagsSetBy);
-        Assert.Equal((seen, seen.GetHashCode()), (managed, managed.GetHashCode()));
-        Assert.Equal((listed, node), (listed with { TagsSetBy = null, ExpirySetBy = null }, node with { LifetimeSetBy = null }));
     }
 }

@@ -79,22 +79,6 @@ public sealed class RepetitionTests(SharedReplica shared)
         Assert.Equal(created.Require(), (await admin.RepeatAsync(created)).Require());
     }
 
-    [Fact]
-    public async Task While_the_state_version_is_held_a_key_has_the_earlier_fingerprint_and_its_join_key_stays_with_its_token()
-    {
-        await using var host = await ReplicaHost.StartAsync(configure: options => options.HoldStateVersion = 8);
-        var client = host.Client(null, AdminToken, OtherToken);
-        var net = await client.CreateAsync(await client.RegisterAsync());
-        await Wait.UntilAsync(() => host.Replica.Status.StateVersion == 8, "the held version");
-        var first = await CreateKeyAsync(client, net, ("idempotency_key", _key), AdminToken);
-
-        var sent = System.Text.Encoding.UTF8.GetBytes(Fields("create_join_key", ("network_id", net), ("idempotency_key", _key)).ToJsonString());
-        Assert.True(new Protocol.Requests.RequestParser().TryParse(sent, out var request, out _));
-        var seed = $"{Actor.Admin()} {request.RequestId} {host.Secret.FingerprintOf(request.Content)}";
-        Assert.Equal(new JoinKeySecrets(host.Secret, seed).Reveal(new((ushort)net), JoinKeyText.Parse(first.Text!)!.Value.Id), first.Text);
-        Assert.Equal(first with { Text = null }, await CreateKeyAsync(client, net, ("request_id", await ShownIdAsync(client, first.Revision)), OtherToken));
-    }
-
     private static async Task<ShownKey> CreateKeyAsync(RegistryClient client, int net, (string, object?) id, string token)
     {
         var answer = Ok(await client.SendAsync(Fields("create_join_key", ("network_id", net), id, ("admin_token", token))));
