@@ -158,7 +158,7 @@ public sealed partial class MembershipReplica
     {
         if (Serving.Networks.Revision < revision) await Engine.Reads.ApplyReportedAsync(canGoElsewhere, token).ConfigureAwait(false);
 
-        // A leader of an earlier release does not report the commit with the outcome.
+        // If no reported commit covers the revision, the leader's commit index does.
         if (Serving.Networks.Revision < revision) await Engine.Reads.ConfirmAsync(canGoElsewhere, token).ConfigureAwait(false);
     }
 

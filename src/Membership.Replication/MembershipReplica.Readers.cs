@@ -21,7 +21,7 @@ public sealed partial class MembershipReplica
     /// Lists a replica as a reader, so that it may copy the log. The request goes to the leader. The reader can start before or after the call, with
     /// <see cref="MembershipReplicaOptions.Reader"/>. For a listed reader, the call stores the new address. <see cref="RemoveReplicaAsync"/> removes a reader.
     /// </summary>
-    /// <remarks>A cluster has at most 100 readers. They need version 0.4.0 or later on every voter.</remarks>
+    /// <remarks>A cluster has at most 100 readers.</remarks>
     /// <param name="reader">The reader, and the address at which the others reach its peer channel.</param>
     /// <param name="token">Cancels the wait. The change may still happen.</param>
     /// <exception cref="ArgumentException">The reader's id does not consist of 1 to 64 characters of <c>a-z 0-9 -</c>, or its address is invalid.</exception>

@@ -21,6 +21,7 @@ internal sealed class PeerParts
         {
             Proof = CreateProof(store),
             Founding = new(() => store.Summary.FoundingId),
+            Releases = new(uint.Min(ReleaseCheck.OldestStateVersion, options.Limits.NewestStateVersion), context.Logger),
         };
         Directory = new(options.Self, options.Replicas, files.Folder.ReplicasFile, context.Logger, time) { WriteFailed = files.FailedWrites.Report };
         Readers = new(store, Directory);
@@ -68,6 +69,9 @@ internal sealed class PeerParts
 
     /// <summary>The replicas through which this one copies the log. A voter has none.</summary>
     public SourceChain Sources { get; } = new();
+
+    /// <summary>Returns true when the Raft requests of a replica may be answered.</summary>
+    public bool TakesPart(string replicaId) => Directory.IsMember(replicaId) && !Self.Releases!.Refuses(replicaId);
 
     /// <summary>Returns the replicas from which a snapshot can be fetched.</summary>
     public IReadOnlyList<ISnapshotSource> SourcesOf(SnapshotPointer pointer)

@@ -50,7 +50,7 @@ internal sealed class RequestParts
         var admission = new VoterAdmission(channels, Reads, (options.SecretId, options.OtherSecretId));
         Changes = new(
             cluster, storage.Configuration, directory, channels, log, transfer, readers, admission, RequireOwnEntry,
-            CountWarmupRounds, () => store.Summary.Version, time, logger, lifetime.Closing);
+            CountWarmupRounds, time, logger, lifetime.Closing);
         ChangeRouter = new(Changes, cluster, channels, leaderId, options.RequestLimit, time, stopped);
     }
 

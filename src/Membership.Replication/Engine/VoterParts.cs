@@ -68,7 +68,7 @@ internal sealed class VoterParts : IRoleParts
     public async Task JoinAsync(CancellationToken token)
     {
         var (context, lifetime, _, peers, _, raft) = _common;
-        var server = new RaftServer(_cluster.AnswerAsync, peers.Directory.IsMember, () => _cluster.RequestTimeout, _cluster.Clock, raft.PackageLogger);
+        var server = new RaftServer(_cluster.AnswerAsync, peers.TakesPart, () => _cluster.RequestTimeout, _cluster.Clock, raft.PackageLogger);
         lifetime.OnClose(peers.ListenForRaft(server.ServeAsync).DisposeAsync);
         _cluster.Join();
         lifetime.Run(Elections.RunAsync);

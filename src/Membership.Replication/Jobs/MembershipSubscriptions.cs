@@ -48,7 +48,7 @@ public sealed class MembershipSubscriptions
     /// <param name="cancel">Cancels the wait. The restart may still happen.</param>
     /// <returns>The revision for <see cref="WaitAsync"/>, which returns after that call.</returns>
     /// <exception cref="ArgumentException">The host has no such subscription.</exception>
-    /// <exception cref="InvalidOperationException">A voter has a release before 0.7.0, or holds the state version.</exception>
+    /// <exception cref="InvalidOperationException">The cluster is new or has old data, and has not raised its state version yet.</exception>
     /// <exception cref="ReplicaUnavailableException">The cluster did not confirm the restart. Call the method again.</exception>
     public async Task<ulong> RestartAsync(string name, CancellationToken cancel = default)
     {

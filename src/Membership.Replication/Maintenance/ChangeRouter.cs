@@ -70,8 +70,6 @@ internal sealed class ChangeRouter(
                     if (time.GetElapsedTime(since) > (cluster.IsVoter ? limit : WithoutVoteMax)) throw new ReplicaUnavailableException(
                         answer.Message ?? "No leader responds.");
                     break;
-                case Code.InvalidArgument when change.Kind == (int)ClusterChangeKind.AddReader:
-                    throw new ClusterChangeException(Code.UnknownCommand, "The leader runs a release without readers: upgrade every voter first.");
                 default:
                     throw new ClusterChangeException((Code)answer.Code, answer.Message ?? "");
             }

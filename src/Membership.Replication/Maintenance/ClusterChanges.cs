@@ -25,7 +25,6 @@ internal sealed class ClusterChanges(
     VoterAdmission admission,
     Action requireOwnEntry,
     Func<int> catchUpRounds,
-    Func<uint> stateVersion,
     TimeProvider time,
     ILogger logger,
     CancellationToken stop)
@@ -127,7 +126,7 @@ internal sealed class ClusterChanges(
         directory.Invite(replica.Id, AddingMax);
         try
         {
-            var isAdmitted = await admission.TryAdmitAsync(replica, leadership, version, voters.Count + 1, abandoned).ConfigureAwait(false);
+            var isAdmitted = await admission.TryAdmitAsync(replica, leadership, version, abandoned).ConfigureAwait(false);
             if (!isAdmitted) await RequireListedAsync(replica, abandoned).ConfigureAwait(false);
             await CatchUpAsync(replica, abandoned).ConfigureAwait(false);
         }
@@ -137,13 +136,9 @@ internal sealed class ClusterChanges(
         }
     }
 
-    private void RequireRoom(int voters)
+    private static void RequireRoom(int voters)
     {
         if (voters >= VoterCounts.Max) throw new ClusterChangeException(Code.TooManyVoters, $"There are {voters} voters already: remove one first.");
-        if (VoterCounts.AreSafe(voters + 1, stateVersion())) return;
-        throw new ClusterChangeException(
-            Code.TooManyVoters,
-            $"There are {voters} voters already. More need state version {VoterCounts.MaxSinceStateVersion}: upgrade every voter, or remove one first.");
     }
 
     private async Task CatchUpAsync(ReplicaAddress replica, CancellationToken abandoned)

@@ -20,9 +20,6 @@ internal static class SeededDataFolder
     {
         var options = cluster.ToOptions(layout.Path);
         if (state.AppliedIndex == 0) throw new OfflineException(OfflineProblem.FolderEmpty, "No entry was ever applied, so there is no state to start with.");
-
-        // A release for at most three voters must refuse the folder.
-        if (!VoterCounts.AreSafe(cluster.Replicas.Count, state.Version)) state = state.WithVersionAtLeast(VoterCounts.MaxSinceStateVersion);
         var exchange = new FolderExchange(layout);
         exchange.Prepare();
         await WriteAsync(exchange.NewContent, state.WithClusterId(cluster.ClusterId), term, options, token).ConfigureAwait(false);

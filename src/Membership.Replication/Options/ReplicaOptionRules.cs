@@ -1,4 +1,5 @@
 using System.Net;
+using Membership.Replication.Transport;
 using Membership.State;
 using static Membership.Replication.OptionProblem;
 using Options = Membership.Replication.MembershipReplicaOptions;
@@ -8,9 +9,6 @@ namespace Membership.Replication;
 /// <summary>The rules for the options of a replica.</summary>
 internal static class ReplicaOptionRules
 {
-    // The version of release 0.4.0. A hold promises a way back, which is not tested for earlier releases.
-    private const uint HeldVersionMin = 8;
-
     private const int PeerKeyBytesMin = 32;
     private const string IdForm = "1 to 64 of a-z, 0-9 and '-'";
 
@@ -112,7 +110,7 @@ internal static class ReplicaOptionRules
         yield return Unless(o.StateBytesMax is null or (>= 1 << 20 and <= StateLimit.Highest), nameof(o.StateBytesMax), o.StateBytesMax, "1048576 to 2^50, or leave it out");
         yield return Unless(o.CallerBytesMax is null or (>= 1 and <= StateLimit.Highest), nameof(o.CallerBytesMax), o.CallerBytesMax, "1 to 2^50, or leave it out");
         yield return Unless(
-            o.HoldStateVersion is null or (>= HeldVersionMin and <= MembershipState.NewestVersion), nameof(o.HoldStateVersion), o.HoldStateVersion,
-            $"{HeldVersionMin} to {MembershipState.NewestVersion}, or leave it out");
+            o.HoldStateVersion is null or (>= ReleaseCheck.OldestStateVersion and <= MembershipState.NewestVersion), nameof(o.HoldStateVersion),
+            o.HoldStateVersion, $"{ReleaseCheck.OldestStateVersion} to {MembershipState.NewestVersion}, or leave it out");
     }
 }

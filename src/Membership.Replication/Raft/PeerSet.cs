@@ -21,6 +21,9 @@ internal sealed class PeerSet(
     /// <inheritdoc cref="PeerIdentity.Founding"/>
     public FoundingCheck? Founding => self.Founding;
 
+    /// <inheritdoc cref="PeerIdentity.Releases"/>
+    public ReleaseCheck? Releases => self.Releases;
+
     /// <summary>The readers; null for none. They have channels, but only <see cref="AskReadersAsync"/> asks them all.</summary>
     public ReaderList? Readers { get; init; }
 

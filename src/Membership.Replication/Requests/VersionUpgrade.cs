@@ -10,7 +10,7 @@ namespace Membership.Replication.Requests;
 
 /// <summary>Finds the newest state version that every voter supports. Runs on the leader.</summary>
 /// <remarks>
-/// Source: reference/earlier-versions.md. The cluster keeps its version while a voter does not answer or supports no newer version. It also keeps its version
+/// Source: reference/formats.md. The cluster keeps its version while a voter does not answer or supports no newer version. It also keeps its version
 /// while a voter has a different peer key or lacks one, because from <see cref="PeerProof.SinceStateVersion"/> on, the other replicas would refuse the
 /// connections of that voter, unless no voter requires a key. A voter that holds the version reports the held version as its newest one.
 /// </remarks>

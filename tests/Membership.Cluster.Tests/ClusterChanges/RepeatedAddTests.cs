@@ -35,7 +35,7 @@ public sealed class RepeatedAddTests(ITestOutputHelper output)
         Assert.False(repetition.IsCompleted, $"{repetition.Exception}");
 
         // The test makes the steps of the earlier attempt.
-        Assert.True(await added.Engine.Voter!.Calls.AdmitAsync(new(Incarnation: 0, leader.Status.LastIndex), CancellationToken.None));
+        Assert.True(await added.Engine.Voter!.Calls.AdmitAsync(new(Incarnation: 0, leader.Status.LastIndex, 0), CancellationToken.None));
         await Wait.ForAsync(() => leader.Engine.Cluster.AddMemberAsync(address.RaftEndPoint, 16, CancellationToken.None), isAdded => isAdded, "the entry");
         await Wait.UntilAsync(() => leader.Engine.Cluster.Members.Count == 3 && (isBehind || added.Engine.Cluster.IsVoter), "the entry to be applied");
 

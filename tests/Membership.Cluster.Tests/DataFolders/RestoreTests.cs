@@ -65,26 +65,4 @@ public sealed class RestoreTests(ITestOutputHelper output) : IDisposable
         await group.AgreeAsync(backup.Header.Revision + 21);
         Assert.Equal(51, (await next.ReadAsync()).NodeCount);
     }
-
-    [Theory]
-    [InlineData(1)]
-    [InlineData(5)]
-    public async Task A_former_release_refuses_the_folders_of_five_replicas(uint version)
-    {
-        var former = Limits.Production with { NewestStateVersion = version };
-        await using var old = new ReplicaGroup(output, 1, clusterId: "old") { Configure = options => options.Limits = former };
-        Assert.True((await (await old.StartAsync("r1")).RegisterAsync()).IsOk);
-        var backup = await Backups.SaveAsync(old["r1"], folder["backup"]);
-
-        await using var group = new ReplicaGroup(output, 5, clusterId: "new") { Configure = old.Configure };
-        foreach (var replica in group.Addresses) await Restore.IntoAsync(backup, group.FolderOf(replica.Id), new("new", replica.Id, group.Addresses, null));
-        var refused = await Assert.ThrowsAsync<ReplicaFaultException>(() => group.StartAsync("r1", bootstrap: false));
-        Assert.Equal(ReplicaFaultKind.UnsupportedFormat, refused.Fault.Kind);
-        Assert.Equal(version, backup.State.Version);
-
-        group.Configure = null;
-        await Task.WhenAll(group.Addresses.Select(replica => group.StartAsync(replica.Id, bootstrap: false)));
-        Assert.True((await (await group.LeaderAsync()).RegisterAsync()).IsOk);
-        await group.AgreeAsync(2);
-    }
 }

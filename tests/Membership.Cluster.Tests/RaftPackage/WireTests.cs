@@ -94,21 +94,6 @@ public sealed class WireTests : IAsyncLifetime, IDisposable
         Assert.Equal((8, HeartbeatResult.Replicated), ((await asking).Term, (await asking).Value));
     }
 
-    [Fact]
-    public async Task Entries_that_the_package_sends_in_parts_arrive_whole()
-    {
-        var payloads = Enumerable.Range(1, 3).Select(number => new Random(number).GetItems<byte>([1, 2, 3, 4, 5], number * 100_000)).ToArray();
-        RaftEntry[] entries = [.. payloads.Select(payload => new RaftEntry(7, payload.Length, payload))];
-        var asking = Client.AppendEntriesAsync<RaftEntry, RaftEntry[]>(7, entries, 100, 5, 99, CancellationToken.None);
-        using var connection = await _listener.AcceptTcpClientAsync();
-
-        var request = await RaftReaderTests.ReadAsync(connection.GetStream());
-
-        Assert.Equal(payloads, request.Entries.Select(entry => entry.Payload.ToArray()));
-        await connection.GetStream().WriteAsync(new byte[RaftFormat.AnswerBytesMax]);
-        await asking;
-    }
-
     private async Task ExpectAsync(RaftRequest request, RaftAnswer answer)
     {
         using var connection = await _listener.AcceptTcpClientAsync();

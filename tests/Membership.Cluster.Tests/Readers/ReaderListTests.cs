@@ -77,7 +77,7 @@ public sealed class ReaderListTests(ITestOutputHelper output)
         await AssertUnavailableAsync(
             peer.HandOverAsync(new(1, 1, "far")), peer.TakeEntryPartAsync(new(9, 1), 1, 0, default), peer.FetchSnapshotAsync(9, default),
             peer.NotifyRemovedAsync(new(1, 9)), peer.PullAsync(pull with { Index = -1 }), peer.PullAsync(pull with { BytesMax = int.MaxValue }));
-        Assert.False(await peer.AdmitAsync(new(1, 0)));
+        Assert.False(await peer.AdmitAsync(new(1, 0, 0)));
         Assert.Equal((int)Code.NotAuthorized, (await peer.ChangeClusterAsync(ClusterChange.Remove("r1"))).Code);
 
         await leader.RemoveReplicaAsync("far");
@@ -107,17 +107,6 @@ public sealed class ReaderListTests(ITestOutputHelper output)
         Assert.Equal(ReplicaRole.Unreachable, reports.Single(report => report.IsReader).Role);
         Assert.Equal(new(1, 1), ReplicaReport.ToleranceOf(reports));
         Assert.Equal(HealthStatus.Healthy, (await leader.CheckReadyAsync()).Status);
-    }
-
-    [Fact]
-    public async Task Readers_need_their_state_version_on_every_voter()
-    {
-        var former = Limits.Production with { NewestStateVersion = MembershipState.ReadersSinceVersion - 1 };
-        await using var group = new ReplicaGroup(output, 3) { Configure = options => options.Limits = options.ReplicaId == "r3" ? former : options.Limits };
-        await group.FoundAsync();
-        var far = group.NewReader("far");
-        var refusal = await AssertRefusedAsync(Code.UnknownCommand, () => group["r1"].AddReaderAsync(far));
-        Assert.Contains("upgrade every voter", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,14 +1,18 @@
 using Membership.Cluster.Tests.Support;
 using Membership.Replication;
+using Membership.State;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Xunit;
 using Xunit.Abstractions;
 
 namespace Membership.Cluster.Tests.Replicas;
 
-/// <summary>Replicas of two library versions in one cluster. One version knows only state version 1, the other also knows version 2.</summary>
+/// <summary>Replicas of two library versions in one cluster. One of them lacks the newest state version.</summary>
 public sealed class StateVersionTests(ITestOutputHelper output)
 {
+    private const uint New = MembershipState.NewestVersion;
+    private const uint Old = New - 1;
+
     private readonly HashSet<string> _upgraded = [];
 
     [Fact]
@@ -18,14 +22,14 @@ public sealed class StateVersionTests(ITestOutputHelper output)
         await group.StartAllAsync();
         var leader = await group.LeaderAsync();
         Assert.True((await leader.RegisterAsync()).IsOk);
-        Assert.Equal(1u, leader.Status.StateVersion);
+        Assert.Equal(Old, leader.Status.StateVersion);
 
         // After the last upgrade the version rises without a request. Any replica may lead.
         await RestartAsync(group, "r3", isUpgraded: true);
-        await Wait.UntilAsync(() => group.Running.All(replica => replica.Status.StateVersion == 2), "the version to rise");
+        await Wait.UntilAsync(() => group.Running.All(replica => replica.Status.StateVersion == New), "the version to rise");
         Assert.True((await group["r3"].RegisterAsync()).IsOk);
         await group.AgreeAsync(2);
-        Assert.All(group.Running, replica => Assert.Equal((2u, 2UL), (replica.Status.NewestStateVersion, replica.Status.Revision)));
+        Assert.All(group.Running, replica => Assert.Equal((New, 2UL), (replica.Status.NewestStateVersion, replica.Status.Revision)));
 
         // A replica with the old library stops at each start before it applies anything, and does not affect the others.
         await group.StopAsync("r3");
@@ -34,13 +38,13 @@ public sealed class StateVersionTests(ITestOutputHelper output)
         {
             var refused = await Assert.ThrowsAsync<ReplicaFaultException>(() => group.StartAsync("r3"));
             Assert.Equal((ReplicaFaultKind.UnsupportedFormat, "unsupported_format"), (refused.Fault.Kind, refused.Fault.Code));
-            Assert.Contains("state version has format 2; this version of the library knows up to 1", refused.Message, StringComparison.Ordinal);
+            Assert.Contains($"state version has format {New}; this version of the library knows up to {Old}", refused.Message, StringComparison.Ordinal);
         }
 
         Assert.True((await group["r1"].RegisterAsync()).IsOk);
         await RestartAsync(group, "r3", isUpgraded: true);
         await group.AgreeAsync(3);
-        Assert.All(group.Running, replica => Assert.Equal(2u, replica.State.Version));
+        Assert.All(group.Running, replica => Assert.Equal(New, replica.State.Version));
     }
 
     [Fact]
@@ -50,7 +54,7 @@ public sealed class StateVersionTests(ITestOutputHelper output)
         var (leader, old) = await AddOldAsync(group, snapshots: 0);
         var fault = await old.Fault.WaitAsync(Wait.Limit);
         Assert.Equal(ReplicaFaultKind.UnsupportedFormat, fault.Kind);
-        Assert.StartsWith("The state version has format 2", fault.Message, StringComparison.Ordinal);
+        Assert.StartsWith($"The state version has format {New}", fault.Message, StringComparison.Ordinal);
         Assert.Equal((1u, ReplicaRole.Stopped), (old.Status.StateVersion, old.Status.Role));
         Assert.Throws<ReplicaUnavailableException>(() => old.State);
         await Assert.ThrowsAsync<ReplicaUnavailableException>(() => old.ReadAsync());
@@ -66,7 +70,7 @@ public sealed class StateVersionTests(ITestOutputHelper output)
     {
         await using var group = NewGroup(1, "r1");
         var replica = await group.StartAsync("r1");
-        await Wait.UntilAsync(() => replica.Status.StateVersion == 2, "the version to rise");
+        await Wait.UntilAsync(() => replica.Status.StateVersion == New, "the version to rise");
         await replica.FillAsync(snapshots: 2);
         await group.StopAsync("r1");
         _upgraded.Clear();
@@ -104,7 +108,7 @@ public sealed class StateVersionTests(ITestOutputHelper output)
             Configure = options =>
             {
                 options.SnapshotBytes = 64 << 10;
-                options.Limits = Limits.Production with { NewestStateVersion = _upgraded.Contains(options.ReplicaId) ? 2u : 1u };
+                options.Limits = Limits.Production with { NewestStateVersion = _upgraded.Contains(options.ReplicaId) ? New : Old };
             },
         };
     }
@@ -117,14 +121,14 @@ public sealed class StateVersionTests(ITestOutputHelper output)
     }
 
     /// <summary>
-    /// Starts three replicas that know version 2. One of them is then wiped and restarted with the old library, so it learns everything from its
+    /// Starts three replicas that know the newest version. One of them is then wiped and restarted with the old library, so it learns everything from its
     /// peers.
     /// </summary>
     private async Task<(MembershipReplica Leader, MembershipReplica Old)> AddOldAsync(ReplicaGroup group, int snapshots)
     {
         await group.StartAllAsync();
         var leader = await group.LeaderAsync();
-        await Wait.UntilAsync(() => group.Running.All(replica => replica.Status.StateVersion == 2), "the version to rise");
+        await Wait.UntilAsync(() => group.Running.All(replica => replica.Status.StateVersion == New), "the version to rise");
         Assert.True((await leader.RegisterAsync()).IsOk);
         var id = (await group.FollowerAsync()).Status.ReplicaId;
         await group.StopAsync(id);

@@ -9,7 +9,7 @@ namespace Membership.Cluster.Tests.Replicas;
 /// <summary>A voter with <see cref="MembershipReplicaOptions.HoldStateVersion"/> keeps the cluster at that version.</summary>
 public sealed class VersionHoldTests(ITestOutputHelper output)
 {
-    private const uint Held = 8;
+    private const uint Held = 13;
 
     [Fact]
     public async Task A_late_hold_leaves_the_version_and_the_replica_serves()

@@ -37,6 +37,7 @@ public sealed class PeerChannelTests
         {
             ReplicaId = "r1",
             Incarnation = ulong.MaxValue,
+            NewestStateVersion = State.MembershipState.NewestVersion,
             IsLeader = true,
             Leader = "r1",
             Term = 5,

@@ -41,7 +41,7 @@ public sealed class RaftReaderTests
     public async Task A_declared_size_takes_no_memory()
     {
         var bytes = Append.ToArray();
-        BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(FirstPartAt), RaftReader.RequestBytesMax / 2);
+        BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(FirstPartAt), (RaftReader.RequestBytesMax / 2) | RaftFormat.LastPart);
         var before = GC.GetAllocatedBytesForCurrentThread();
 
         var reading = ReadAsync(new MemoryStream(bytes));

@@ -16,7 +16,7 @@ internal sealed class ScriptedService : IPeerService
         .On(PeerCalls.ConfirmReadIndex, (_, token) => OnReadIndex(token))
         .On(PeerCalls.ConfirmReadWithTerm, (_, token) => OnReadIndex(token))
         .On(PeerCalls.NoteCommit, OnCommit)
-        .On(PeerCalls.GetStatus, _ => OnStatus())
+        .On(PeerCalls.GetStatus, _ => OnStatus() with { NewestStateVersion = State.MembershipState.NewestVersion })
         .On(PeerCalls.GetClock, _ => 1_700_000_000_123)
         .On(PeerCalls.HasSnapshot, hash => HasSnapshot(new(hash)))
         .On(PeerCalls.ReadSnapshotChunk, (chunk, token) => ReadSnapshotChunkAsync(new(chunk.Hash), chunk.Offset, chunk.Length, token))

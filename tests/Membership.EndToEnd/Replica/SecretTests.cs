@@ -101,16 +101,6 @@ public sealed class SecretTests
         Assert.Equal(text, await File.ReadAllTextAsync(replicas.SecretFile));
     }
 
-    [Fact]
-    public async Task A_cluster_that_can_go_back_to_an_earlier_release_keeps_its_secret()
-    {
-        await using var replicas = HostedReplica.Cluster("a");
-        (await Tool.RunAsync("secret", "add", replicas.SecretFile)).Succeeded();
-        replicas.StartAll(Cluster, "--bootstrap", "--hold-state-version", "9");
-        await Tool.RunUntilOkAsync(() => replicas.RunAsync("network", "list"));
-        (await replicas.RunAsync("secret", "switch", replicas.SecretFile)).Failed(ExitCode.Refused, "too_early");
-    }
-
     internal static async Task<NodeId> RegisterAsync(MembershipClient client)
     {
         using var key = NodeKey.FromSeed(RandomNumberGenerator.GetBytes(NodeKey.SeedBytes));

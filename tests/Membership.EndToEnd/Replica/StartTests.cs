@@ -17,16 +17,6 @@ public sealed class StartTests : IDisposable
     public async Task The_server_prints_its_version() => Assert.Matches(@"^\d+\.\d+\.\d+\S*$", await ChildProcess.RunAsync(ProcessCluster.Server, "--version"));
 
     [Fact]
-    public void The_help_names_the_hold_for_each_former_release()
-    {
-        var page = File.ReadAllText(Path.Combine(SourceTree.Root, "src", "docs", "operate", "upgrade.md"));
-        var holds = Regex.Matches(page, @"^\| (\d+) \| (\d+\.\d+)\.\d+ \|", RegexOptions.Multiline)
-            .SkipWhile(row => row.Groups[1].Value != "8").SkipLast(1).Select(row => $"{row.Groups[1]} for {row.Groups[2]}").ToList();
-        Assert.NotEmpty(holds);
-        Assert.All(holds, hold => Assert.Contains(hold, SettingTable.Find("hold-state-version")!.Meaning, StringComparison.Ordinal));
-    }
-
-    [Fact]
     public void A_failure_names_its_innermost_cause_once()
     {
         var missing = new DllNotFoundException("Unable to load 'libsodium'.\nNo such file\n");

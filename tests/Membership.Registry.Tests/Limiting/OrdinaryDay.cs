@@ -59,7 +59,7 @@ internal sealed class OrdinaryDay : IAsyncDisposable
     public RoomUse FullestRoom { get; private set; }
 
     /// <summary>Starts a cluster whose state size limit is sized for <paramref name="sizedFor"/> machines, or by default for the whole fleet.</summary>
-    public static async Task<OrdinaryDay> StartAsync(int machines, uint? heldVersion = null, int? sizedFor = null)
+    public static async Task<OrdinaryDay> StartAsync(int machines, uint? version = null, int? sizedFor = null)
     {
         var day = new OrdinaryDay(await MembershipTestCluster.StartAsync(3, new() { ConfigureReplica = Configure }));
         await day.PrepareAsync(machines);
@@ -68,7 +68,7 @@ internal sealed class OrdinaryDay : IAsyncDisposable
         void Configure(MembershipReplicaOptions options)
         {
             options.StateBytesMax = Container.StateBytes * (sizedFor ?? machines) / FullFleet;
-            options.HoldStateVersion = heldVersion;
+            options.Limits = options.Limits with { NewestStateVersion = version ?? options.Limits.NewestStateVersion };
         }
     }
 

@@ -24,7 +24,7 @@ public sealed class OrdinaryDayTests(ITestOutputHelper output)
     [Fact]
     public async Task State_version_11_fails_the_small_day()
     {
-        await using var day = await OrdinaryDay.StartAsync(machines: 180, heldVersion: 11, sizedFor: FewMachines);
+        await using var day = await OrdinaryDay.StartAsync(machines: 180, version: 11, sizedFor: FewMachines);
         await RunAsync(day, hours: 2);
 
         Assert.Contains("a machine has lost its place or its tags", day.Failures);

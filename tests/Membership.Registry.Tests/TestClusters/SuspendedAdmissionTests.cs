@@ -6,7 +6,7 @@ namespace Membership.Registry.Tests.TestClusters;
 [Trait("Category", "Extended")]
 public sealed class SuspendedAdmissionTests
 {
-    public static TheoryData<bool, uint?> Settings => new() { { false, null }, { true, null }, { false, 12 } };
+    public static TheoryData<bool, uint?> Settings => new() { { false, null }, { true, null }, { false, 13 } };
 
     [Theory]
     [MemberData(nameof(Settings))]

@@ -9,7 +9,7 @@ namespace Membership.Replication;
 /// The address for Raft: an <see cref="IPEndPoint"/>, or a <see cref="DnsEndPoint"/> for a name that is resolved at each connection. It identifies the
 /// replica among the voters: a replica with a new address counts as a new voter.
 /// </param>
-/// <param name="PeerEndPoint">The address of the peer channel. Since release 0.4.0, it can be the address for Raft.</param>
+/// <param name="PeerEndPoint">The address of the peer channel. It can be the address for Raft.</param>
 public sealed record ReplicaAddress(string Id, EndPoint RaftEndPoint, EndPoint PeerEndPoint)
 {
     /// <summary>Creates a replica with one address for all requests of other replicas.</summary>

@@ -6,7 +6,7 @@ namespace Membership.Replication.Storage;
 
 /// <summary>
 /// Takes the place of an entry in a request when the follower already has the entry's bytes. The placeholder declares the full length of the entry, but
-/// contains only the hash of the bytes. An older release without this feature refuses the placeholder, because it is shorter than declared.
+/// contains only the hash of the bytes.
 /// </summary>
 internal sealed class EntryPlaceholder(LogEntry entry) : IRaftLogEntry
 {

@@ -25,6 +25,9 @@ internal sealed record PeerCall<TArguments, TResult>(string Name, PeerValue<TArg
     /// <summary>Throws when the arguments exceed a limit. The answering replica runs this check before the handler.</summary>
     public Action<TArguments>? Check { get; init; }
 
+    /// <summary>Returns the peer's status in a result, for the <see cref="ReleaseCheck"/>; null when the result has none.</summary>
+    public Func<TResult, PeerStatus>? StatusIn { get; init; }
+
     /// <summary>Restricts an open call; null when the handler answers every caller alike.</summary>
     public PeerGuard<TArguments, TResult>? Guard { get; init; }
 }

@@ -35,6 +35,9 @@ internal sealed record PeerIdentity
     /// <summary>Refuses peers of another founding; null for the identity of a peer, and for a program without a state.</summary>
     public FoundingCheck? Founding { get; init; }
 
+    /// <summary>Refuses peers that are too old; null for the identity of a peer, and for a program without a state.</summary>
+    public ReleaseCheck? Releases { get; init; }
+
     /// <summary>Returns a text for messages, such as <c>alpha/r1#7f</c>.</summary>
     public override string ToString() => $"{ClusterId}/{ReplicaId}#{Incarnation:x}";
 }

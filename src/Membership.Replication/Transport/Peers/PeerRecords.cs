@@ -38,11 +38,11 @@ internal sealed record PeerCheckpoint(long Index, byte[] Digest)
 /// <summary>Announces to a replica without a vote that it will be added to the cluster.</summary>
 /// <param name="Incarnation">The incarnation that will be added.</param>
 /// <param name="ConfigurationIndex">A log index. Only configurations after this index can give the replica a vote.</param>
-/// <param name="Term">The leader's term; 0 from releases before 0.4.0.</param>
-internal sealed record VoteOffer(ulong Incarnation, long ConfigurationIndex, long Term = 0)
+/// <param name="Term">The leader's term.</param>
+internal sealed record VoteOffer(ulong Incarnation, long ConfigurationIndex, long Term)
 {
     /// <summary>The wire format.</summary>
-    public static readonly PeerValue<VoteOffer> Format = new PeerRecord<VoteOffer>(new(0, 0))
+    public static readonly PeerValue<VoteOffer> Format = new PeerRecord<VoteOffer>(new(0, 0, 0))
         .With("Incarnation", U64, o => o.Incarnation, (o, value) => o with { Incarnation = value })
         .With("ConfigurationIndex", I64, o => o.ConfigurationIndex, (o, value) => o with { ConfigurationIndex = value })
         .With("Term", I64, o => o.Term, (o, value) => o with { Term = value })

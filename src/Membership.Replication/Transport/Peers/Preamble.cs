@@ -24,8 +24,8 @@ internal enum PreambleProtocol : byte
 /// <remarks>
 /// Layout: <c>MBRLINK</c>, format (1 byte), protocol (1), length of the cluster id (1) and of the replica id (1), incarnation (8, big-endian), cluster id,
 /// replica id. If 128 is added to the protocol, the founding id follows (8, big-endian). The accepting end sends its own only to a caller that has sent
-/// one, because release 0.4.0 would refuse it. If 64 is added, the connecting end continues with the random bytes of a <see cref="PeerProof"/>. Nothing
-/// beyond that is read from the stream. Thread-safe.
+/// one. If 64 is added, the connecting end continues with the random bytes of a <see cref="PeerProof"/>. Nothing beyond that is read from the stream.
+/// Thread-safe.
 /// </remarks>
 internal static class Preamble
 {

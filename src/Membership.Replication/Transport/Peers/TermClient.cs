@@ -15,8 +15,7 @@ internal sealed class TermClient(PeerAddress peer, PeerIdentity self, ReplicaTls
 {
     private const int Bytes = sizeof(long);
 
-    // The pause after a failure begins at PauseMin and doubles up to PauseMax. It spares an overloaded peer. It also limits the log messages of the first
-    // releases, which refuse this protocol and log each attempt.
+    // The pause after a failure begins at PauseMin and doubles up to PauseMax. It spares an overloaded peer.
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan PauseMax = TimeSpan.FromMinutes(1);
 

@@ -21,6 +21,7 @@ internal sealed class RaftClient : IAsyncDisposable
 
     private readonly SemaphoreSlim _turn = new(1, 1);
     private readonly Func<TimeSpan> _requestTimeout;
+    private readonly Func<bool> _isTooOld;
     private readonly TimeProvider _time;
     private readonly PeerConnector<RaftConnection> _connector;
     private volatile RaftConnection? _connection;
@@ -35,7 +36,7 @@ internal sealed class RaftClient : IAsyncDisposable
     /// <param name="logger">Reports that another program listens at the address.</param>
     public RaftClient(EndPoint to, IReplicaNetwork network, RaftHandshake handshake, Func<TimeSpan> requestTimeout, TimeProvider time, ILogger logger)
     {
-        (_requestTimeout, _time) = (requestTimeout, time);
+        (_requestTimeout, _time, _isTooOld) = (requestTimeout, time, () => handshake.IsTooOld(to));
         var refusals = new LogThrottle(LogThrottle.ConnectionPause, time);
 
         // On a busy machine, the handshake may take longer than the request timeout. In that case a later request uses the connection.
@@ -78,6 +79,7 @@ internal sealed class RaftClient : IAsyncDisposable
         {
             await _turn.WaitAsync(limit.Token).ConfigureAwait(false);
             hasTurn = true;
+            if (_isTooOld()) throw new IOException("The replica's release is too old.");
             var answer = await SendAsync(request, limit.Token).ConfigureAwait(false);
             _isGone = false;
             return answer;

@@ -10,10 +10,10 @@ internal static class RaftFormat
     /// <summary>The size of the header of an entry or a snapshot.</summary>
     public const int EntryHeaderBytes = 21;
 
-    /// <summary>The size of the header of one part of a payload.</summary>
+    /// <summary>The size of the header of a payload.</summary>
     public const int PartHeaderBytes = 4;
 
-    /// <summary>The bit of a part's header that marks the last part.</summary>
+    /// <summary>The bit of a payload's header that says that no further part follows.</summary>
     public const int LastPart = int.MinValue;
 
     /// <summary>The size of the longest answer.</summary>

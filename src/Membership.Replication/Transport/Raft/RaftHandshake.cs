@@ -22,11 +22,15 @@ internal sealed class RaftHandshake(PeerIdentity self, ReplicaTls? tls, Func<End
     /// <summary>Returns whether a replica takes part in the cluster. Other replicas are refused.</summary>
     public Func<string, bool> IsMember { get; set; } = static _ => true;
 
+    /// <summary>Returns true when the replica at an address is known to be too old.</summary>
+    public bool IsTooOld(EndPoint at) => replicaAt(at) is { } id && self.Releases?.Refuses(id) is true;
+
     /// <summary>Verifies a replica that has connected and identified itself.</summary>
     /// <exception cref="IOException">The replica does not take part in this cluster.</exception>
     public void Verify(PeerIdentity caller)
     {
         if (caller.ReplicaId == self.ReplicaId) throw new PreambleException($"{caller} says that it is this replica");
+        if (self.Releases?.Refuses(caller.ReplicaId) is true) throw new PreambleException(ReleaseCheck.Explain(caller.ReplicaId));
         Called?.Invoke();
         if (!IsMember(caller.ReplicaId)) throw new PreambleException($"{caller} takes no part in the cluster");
     }

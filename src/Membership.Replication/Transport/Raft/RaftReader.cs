@@ -81,20 +81,12 @@ internal sealed class RaftReader(Stream stream)
     private static long Number(ref SpanReader<byte> reader) =>
         reader.ReadLittleEndian<long>() is >= 0 and var number ? number : throw new InvalidDataException("A Raft request has a negative term or index.");
 
-    // Older releases send a payload in several parts. Each further part moves over its header, so that the payload is in one piece.
     private async ValueTask<Range> TakePayloadAsync(CancellationToken token)
     {
-        var start = _next + RaftFormat.PartHeaderBytes;
-        var end = start;
-        while (true)
-        {
-            var at = await TakeAsync(RaftFormat.PartHeaderBytes, token).ConfigureAwait(false);
-            var header = BinaryPrimitives.ReadInt32LittleEndian(_buffer.AsSpan(at));
-            var part = await TakeAsync(header & ~RaftFormat.LastPart, token).ConfigureAwait(false);
-            if (part.Start.Value != end) _buffer.AsSpan(part).CopyTo(_buffer.AsSpan(end));
-            end += part.End.Value - part.Start.Value;
-            if ((header & RaftFormat.LastPart) != 0) return start..end;
-        }
+        var at = await TakeAsync(RaftFormat.PartHeaderBytes, token).ConfigureAwait(false);
+        var header = BinaryPrimitives.ReadInt32LittleEndian(_buffer.AsSpan(at));
+        if ((header & RaftFormat.LastPart) == 0) throw new InvalidDataException("A Raft request has a payload in several parts.");
+        return await TakeAsync(header & ~RaftFormat.LastPart, token).ConfigureAwait(false);
     }
 
     // Returns the place of the next bytes in the buffer. The buffer may be replaced, but places stay the same.

@@ -19,8 +19,7 @@ internal static class FoundingSchedules
         new("a wiped founder starts no second cluster beside the grown one", WipeFounderAsync),
         new("a second cluster gives way when the first one returns", stage => MeetSecondClusterAsync(stage, 3)) { HasTwoClusters = true },
         new("a second cluster gives way to a voter without a majority", stage => MeetSecondClusterAsync(stage, 2)) { HasTwoClusters = true },
-        new("a voter without a majority does not take the voters of a second cluster", stage => KeepVotersAsync(stage, null)) { HasTwoClusters = true },
-        new("a voter does not take the voters of a second cluster without a founding id", stage => KeepVotersAsync(stage, 8)) { HasTwoClusters = true },
+        new("a voter without a majority does not take the voters of a second cluster", KeepVotersAsync) { HasTwoClusters = true },
     ];
 
     private static async Task StartInTurnAsync(Stage stage)
@@ -95,19 +94,17 @@ internal static class FoundingSchedules
         Require(Has(leader.Life!.Replica.State, kept) && !Has(leader.Life.Replica.State, lost), "the first cluster has only its own changes");
     }
 
-    // The second cluster has the longer log, and uses the address of a former voter. With a hold, it has no founding id, so it passes the handshake.
-    private static async Task KeepVotersAsync(Stage stage, uint? hold)
+    // The second cluster has the longer log, and uses the address of a former voter.
+    private static async Task KeepVotersAsync(Stage stage)
     {
         var (leader, followers) = await stage.FoundAsync(2);
         var (second, added) = (stage.Cluster.Machines.Take(3).Except(stage.Voters).Single(), stage.Cluster.Machines[3]);
-        stage.Cluster.Configure = options => options.HoldStateVersion = hold;
         stage.Separate(second, added);
         await second.InstallAsync([second], bootstrap: true);
         await added.InstallAsync([added, second]);
         var foreign = await stage.ChangeAsync(await stage.ServeAsync(second));
         while (StatusOf(second).AppliedIndex <= StatusOf(leader).AppliedIndex) await stage.ChangeAsync(second);
         await stage.AddAsync(second, added);
-        stage.Cluster.Configure = null;
 
         stage.Mend();
         followers[0].Crash();

@@ -97,8 +97,8 @@ internal static class LinkSchedules
         stage.Links.Throttle(leader.Id, Megabyte);
         var began = stage.Cluster.Time.Now;
 
-        var change = peer.ForwardAsync([new byte[Megabyte]], TimeSpan.FromSeconds(30));
-        var small = peer.ForwardAsync([new byte[1]], options.CallTimeout);
+        var change = peer.ForwardAsync([new byte[Megabyte]], [1], TimeSpan.FromSeconds(30));
+        var small = peer.ForwardAsync([new byte[1]], [1], options.CallTimeout);
         await peer.GetClockAsync();
 
         await Task.WhenAll(change, small);

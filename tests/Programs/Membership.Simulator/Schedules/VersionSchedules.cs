@@ -9,7 +9,7 @@ internal static class VersionSchedules
 {
     // A leader asks once in each election timeout.
     private const int Questions = 6;
-    private const uint Former = 8;
+    private const uint Former = 13;
 
     public static IEnumerable<Schedule> All =>
     [
@@ -65,7 +65,7 @@ internal static class VersionSchedules
         async Task RequireKeptAsync()
         {
             await stage.ChangeAsync(other);
-            await stage.KeepAsync(() => other.Life!.Replica.State is { Version: Former, FoundingId: 0 }, "the version stays", Questions);
+            await stage.KeepAsync(() => other.Life!.Replica.State is { Version: Former }, "the version stays", Questions);
         }
     }
 }
