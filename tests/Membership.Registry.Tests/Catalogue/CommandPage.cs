@@ -10,6 +10,9 @@ namespace Membership.Registry.Tests.Catalogue;
 /// <summary>The page of one command.</summary>
 internal sealed class CommandPage(CommandEntry entry, Example example)
 {
+    // No cluster can be held below this state version, so a page mentions only later ones.
+    private const uint LowestHeldVersion = 13;
+
     private readonly CommandDefinition _definition = CommandPages.DefinitionOf(entry);
 
     // The form makes a mutation with blank fields while it describes itself.
@@ -52,11 +55,7 @@ internal sealed class CommandPage(CommandEntry entry, Example example)
         var rows = FieldTable.OfRequest(entry, _definition);
         yield return "## Fields";
         yield return rows.Count == 0 ? "The command has no fields of its own." : Markdown.Table(["Field", "Type", "Required", "Meaning"], rows);
-        yield return Markdown.Paragraph(Mutation is null
-            ? "Like every query, it also takes the [consistency options](../queries.md#consistency): `consistency`, `max_lag_ms`, `min_revision` and "
-                + "`at_revision`."
-            : "Like every mutation, it also takes `audit_reason` and `on_behalf_of` for the [audit trail](../mutations.md#audit-annotations), "
-                + "and `idempotency_key` or `request_id` for [retries](../retries.md).");
+        yield return $"It also takes the [common {(Mutation is null ? "query" : "mutation")} fields](common-checks.md#fields).";
     }
 
     private IEnumerable<string> Rejections()
@@ -65,22 +64,17 @@ internal sealed class CommandPage(CommandEntry entry, Example example)
             ? [$"{index + 1}", $"`{code.ToName()}`", StatusOf([code]), row.When]
             : new[] { $"{index + 1}", RejectionRow.StepKey, "", row.When });
         yield return "## Rejections";
-        yield return "The checks run in this order, and the first failure determines the [error code](../codes.md). A rejected command has no effect.";
         yield return Markdown.Table(["", "Code", "HTTP", "Condition"], own);
 
         var section = Mutation is null ? "queries-and-operator-commands" : "mutations";
-        var checksOfFields = entry.Rejections.ElementAtOrDefault(1)?.Code == Code.Backbone ? "checks 1 and 2" : "check 1";
-        var specific = CommonChecks.SpecificTo(entry).ToList();
-        yield return "### Common checks";
-        yield return $"The [common checks](common-checks.md#{section}) run after {checksOfFields}.";
-        if (Mutation is not null && specific.Count > 0)
-        {
-            yield return "For this command, they include:";
-            yield return TableOf(specific);
-        }
+        var lastCheckOfFields = entry.Rejections.ElementAtOrDefault(1)?.Code == Code.Backbone ? 2 : 1;
+        var order = $"The checks run in this order, with the [common checks](common-checks.md#{section}) after check {lastCheckOfFields}.";
+        List<CommonCheck> specific = Mutation is null ? [] : [.. CommonChecks.SpecificTo(entry)];
+        yield return specific.Count == 0 ? order : $"{order} Those include:";
+        if (specific.Count > 0) yield return TableOf(specific);
 
-        if (Mutation?.SinceVersion() is not (> 1 and var version)) yield break;
-        yield return $"A cluster with a [state version](../earlier-versions.md) below {version} returns `unknown_command`.";
+        if (Mutation?.SinceVersion() is not (> LowestHeldVersion and var version)) yield break;
+        yield return $"A cluster with a [state version](../formats.md#state-versions) below {version} returns `unknown_command`.";
     }
 
     private IEnumerable<string> Effects() => entry.Effects.Length == 0 ? [] : [Mutation is null ? "## Behaviour" : "## Effects", entry.Effects];
@@ -104,10 +98,8 @@ internal sealed class CommandPage(CommandEntry entry, Example example)
                 ["Event", "Condition"], entry.Events.Select(row => new[] { $"`{row.Action}`{(row.Cause is null ? "" : $" (`{row.Cause}`)")}", row.When }));
         }
 
-        if (entry.Events.Any(row => row.Cause is not null)) yield return Markdown.Paragraph(
-            "The value in parentheses is the `cause` attribute. Deleting an invite that had already expired emits `invite.expired` instead, and an already "
-            + "expired join key or join request has the cause `expired`.");
-        if (entry.MayYieldNoEvent) yield return "With `audit_reason` or `on_behalf_of`, a successful request with no other event emits `request.recorded`.";
+        if (entry.Events.Any(row => row.Cause is not null)) yield return "The value in parentheses is the [cause](common-checks.md#events).";
+        if (entry.MayYieldNoEvent) yield return "A request with no other event can emit [`request.recorded`](common-checks.md#events).";
     }
 
     private IEnumerable<string> Answer()
@@ -125,7 +117,6 @@ internal sealed class CommandPage(CommandEntry entry, Example example)
         yield return "## C# and CLI";
         yield return Markdown.Block("csharp", string.Join("\n", declarations));
         if (Mutation is { } mutation) yield return $"The type of the mutation is `{mutation.GetType().Name}`.";
-        yield return "The [CLI](../../call/command-line.md) lists its options with `--help`:";
         yield return Markdown.Block("sh", string.Join('\n', CommandPages.UsagesOfTool(entry)));
     }
 }

@@ -48,6 +48,7 @@ internal static partial class CommandPages
             is also its HTTP route.
 
             The methods belong to `IMembership`. Those for `cluster_…`, `correct_cluster_time` and `snapshot_read` exist only on `MembershipClient`.
+            Each [CLI](../call/command-line.md) command lists its options with `--help`.
             For rules that several commands share, see the [common checks](commands/common-checks.md) and the [specification](../README.md#exact-behaviour).
 
             """);
@@ -69,7 +70,7 @@ internal static partial class CommandPages
         # Common checks
 
         The replica runs these checks after validating a request's fields, and before the remaining checks on the [command's page](../commands.md).
-        The first failure determines the [error code](../codes.md).
+        The first failure determines the [error code](../codes.md). A rejected command has no effect.
 
         ## Mutations
 
@@ -78,6 +79,36 @@ internal static partial class CommandPages
         ## Queries and operator commands
 
         {CommandPage.TableOf(CommonChecks.OfQuery())}
+
+        ## Fields
+
+        A request gets `invalid_argument` if a field is missing, misspelt, or has a value that is invalid for its type. The error's `field` identifies it.
+
+        Besides the fields on its page:
+
+        - Every mutation takes `audit_reason` and `on_behalf_of` for the [audit trail](../mutations.md#audit-annotations), and `idempotency_key` or
+          `request_id` for [retries](../retries.md).
+        - Every query takes the [consistency options](../queries.md#consistency): `consistency`, `max_lag_ms`, `min_revision` and `at_revision`.
+
+        ## Role checks
+
+        Mutations that need a role in a network share two checks of the caller:
+
+        - A node that is not a member gets `not_a_member`. If it may not see the network, it gets `network_not_found` instead.
+        - A caller with the wrong identity gets `not_authorized`. That is a node that sends another node's id in `node_id`, another network's admin token,
+          or an unregistered key.
+
+        ## Full state
+
+        The state is *full* when it has reached its [size limit](../limits.md#state-size-limit), or seven eighths of it for callers other than registry
+        admins. Some commands can also use the *reserve* above the limit, and get `state_full` only when that is used up.
+
+        ## Events
+
+        In a command's table of events, the value in parentheses is the `cause` attribute. Deleting an invite that had already expired emits
+        `invite.expired` instead of the listed event, and an already expired join key or join request has the cause `expired`.
+
+        With `audit_reason` or `on_behalf_of`, a successful request with no other event emits `request.recorded`.
 
         """;
 

@@ -8,7 +8,7 @@ namespace Membership.Registry.Tests.Catalogue;
 /// <summary>Lists the fields of a request or an answer, from the forms in the table of commands.</summary>
 internal sealed class FieldTable(bool isRequest)
 {
-    // Each page names these fields in one sentence.
+    // The page of common checks names these fields.
     private static readonly string[] CommonFields = ["audit_reason", "on_behalf_of", "consistency", "max_lag_ms", "min_revision", "at_revision"];
 
     // The table of commands has one description for each name. These names have a narrower meaning on most pages.

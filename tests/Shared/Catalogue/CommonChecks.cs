@@ -32,9 +32,12 @@ internal static class CommonChecks
         yield return new([AdminRequired], "The request has `on_behalf_of`, and comes neither from a registry admin nor from the host's own code.");
         yield return new([RateLimited], "The caller has hit a [rate limit](../limits.md#rate-limits). Retry after `retry_after_ms`.");
         foreach (var check in OfSessions) yield return check;
-        yield return new([StateFull], "The state is full. Applies only if the command's page lists this code, under the condition given there.");
+        yield return new([StateFull], "The state is [full](#full-state). Applies only if the command's page lists this code, under the condition given there.");
         yield return NoCapacity;
-        yield return new([Suspended], "The caller is suspended. Applies only if the command's page lists this code, under the condition given there.");
+        yield return new(
+            [Suspended],
+            "The caller is a [suspended node](set_node_suspended.md), or the request refers to a network in which the caller or its admin token's setter is "
+            + "[suspended](set_member_suspended.md). Applies only if the command's page lists this code.");
         yield return new([NotLeader, Unavailable], "The replica cannot serve the request right now. Retry it.");
         yield return new([OutcomeUnknown], "The write may have been applied. [Retry](../retries.md) with the same id to learn its outcome.");
     }
@@ -46,11 +49,7 @@ internal static class CommonChecks
     public static IEnumerable<CommonCheck> SpecificTo(CommandEntry entry)
     {
         if (entry.WhenFull is { } condition) yield return new([StateFull], condition);
-        if (entry.IsOpenToSuspended) yield break;
-        yield return new(
-            [Suspended],
-            "The caller is a [suspended node](set_node_suspended.md), or the request refers to a network in which the caller or its admin token's setter is "
-            + "[suspended](set_member_suspended.md).");
+        if (!entry.IsOpenToSuspended) yield return new([Suspended], "The caller is [suspended](common-checks.md#mutations).");
     }
 
     /// <summary>Returns the checks of a query or of a command for operators.</summary>
@@ -69,8 +68,7 @@ internal sealed record CommonCheck(Code[] Codes, string When);
 /// <summary>The conditions for <c>state_full</c>. <c>Mutation.NeedIn</c> decides which one a mutation has.</summary>
 internal static class FullState
 {
-    public const string Growth =
-        "The state has reached its [size limit](../limits.md#state-size-limit), or seven eighths of it for callers other than registry admins.";
+    public const string Growth = "The state is [full](common-checks.md#full-state).";
 
-    public const string Reserve = "The state has reached its [size limit](../limits.md#state-size-limit) and used up the reserve above it.";
+    public const string Reserve = "The state has used up its [reserve](common-checks.md#full-state).";
 }

@@ -31,7 +31,7 @@ internal static class SharedEffects
           nobody, and join keys created with the admin token are revoked. Otherwise, the tokens stay valid.
         """;
 
-    /// <summary>The events that any mutation can yield, in place of another event or beside its own. The pages describe them in one sentence.</summary>
+    /// <summary>The events that any mutation can yield, in place of another event or beside its own. The page of common checks describes them.</summary>
     public static string[] EventsOfAnyMutation { get; } =
         ["request.recorded", "invite.expired", EventRow.KeyOf("join_key.removed", "expired"), EventRow.KeyOf("join_request.removed", "expired")];
 

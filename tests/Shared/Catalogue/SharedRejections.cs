@@ -8,8 +8,7 @@ internal static class SharedRejections
     public const string TagRule = "1 to 32 bytes of `a-z 0-9 -`, without `-` at either end";
 
     /// <summary>The first check of every command.</summary>
-    public static RejectionRow BadField { get; } = new(
-        InvalidArgument, "A field is missing, misspelt, or has a value that is invalid for its type. The error's `field` identifies it.");
+    public static RejectionRow BadField { get; } = new(InvalidArgument, "A field is [missing or invalid](common-checks.md#fields).");
 
     /// <summary>The first check of a mutation whose fields only the parser can find invalid.</summary>
     public static RejectionRow BadFieldInParser { get; } = BadField with { ShownBy = "CommandFieldTests" };
@@ -54,8 +53,7 @@ internal static class SharedRejections
     };
 
     /// <summary>The last check of the role gate.</summary>
-    public static RejectionRow ActsForOther { get; } = new(
-        NotAuthorized, "A node sent another node's id in `node_id`, or the caller is another network's admin token or an unregistered key.");
+    public static RejectionRow ActsForOther { get; } = new(NotAuthorized, "The caller has the [wrong identity](common-checks.md#role-checks).");
 
     /// <summary>The first checks of a mutation that needs the role <c>owner</c>.</summary>
     public static RejectionRow[] OwnerGate { get; } = RoleGate(
@@ -109,7 +107,7 @@ internal static class SharedRejections
         BadField,
         NamesBackbone,
         UnknownNetwork,
-        new(ActorNotAMember, "The caller is a node that is not a member. If it may not see the network, it gets `network_not_found` instead."),
+        new(ActorNotAMember, "The calling node is [not a member](common-checks.md#role-checks)."),
         new(RoleRequired, lacksRole),
         ActsForOther,
     ];
