@@ -83,8 +83,8 @@ internal static class ClusterCatalogue
                 NoMajority,
                 new(
                     ReplicaNotReady,
-                    "The replica is unreachable, is stopped, is not empty, runs as a reader, has a different cluster secret or address, or runs a release "
-                    + "that is too old for a fourth or fifth voter.")
+                    "The replica is unreachable, is stopped, is not empty, runs as a reader, has a different cluster secret or address, or supports or holds "
+                    + "a state version [below 13](../../operate/upgrade.md#supported-releases).")
                 {
                     ShownBy = "ClusterChangeTests",
                 },
