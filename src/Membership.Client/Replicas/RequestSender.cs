@@ -62,8 +62,11 @@ internal sealed class RequestSender(ReplicaSelector replicas, MembershipClientOp
         for (var count = 1; !deadline.IsOver; count++)
         {
             if (count > 1) Interlocked.Increment(ref _retryCount);
+            var resuming = ConfigureAwaitOptions.None;
             if (turn is { Earlier: { IsCompleted: false } earlier })
             {
+                // The earlier mutation resumes this one before it awaits its own answer. A caller that went on to block that thread would hold it back.
+                resuming = ConfigureAwaitOptions.ForceYielding;
                 await earlier.WaitAsync(deadline.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 if (!earlier.IsCompleted) break;
             }
@@ -74,7 +77,7 @@ internal sealed class RequestSender(ReplicaSelector replicas, MembershipClientOp
             Attempt attempt;
             try
             {
-                attempt = await link.SendAsync(request, deadline).ConfigureAwait(false);
+                attempt = await link.SendAsync(request, deadline).ConfigureAwait(resuming);
             }
             catch (ObjectDisposedException) when (count > 1)
             {

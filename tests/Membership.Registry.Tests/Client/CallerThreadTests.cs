@@ -49,16 +49,32 @@ public sealed class CallerThreadTests
         });
         await using var client = Clients.Admin(replica);
         using var continued = new CountdownEvent(Count);
-        var callers = Enumerable.Range(0, Count).Select(_ => CallAndBlockAsync()).ToArray();
+        var callers = Enumerable.Range(0, Count).Select(_ => CallAndBlockAsync(client, continued)).ToArray();
         awaited.SetResult();
         Assert.All(await Task.WhenAll(callers), Assert.True);
+    }
 
-        async Task<bool> CallAndBlockAsync()
+    // The first writes of a client wait for their turn, and their answers can arrive before they are awaited. That happens in about one round of fifty.
+    [Fact]
+    public async Task Callers_that_block_do_not_hold_back_the_writes_that_they_have_waited_for()
+    {
+        const int Count = 4;
+        for (var round = 0; round < 200; round++)
         {
-            await client.DeleteNetworkAsync(Clients.Ops).ConfigureAwait(false);
-            continued.Signal();
-            return continued.Wait(Wait.Limit);
+            var answered = 0;
+            await using var replica = ScriptedReplica.Start(
+                request => Task.FromResult((++answered < Count ? ScriptedReplica.WithNext : "") + request.Ok("\"network_id\":7")));
+            await using var client = Clients.Admin(replica);
+            using var continued = new CountdownEvent(Count);
+            Assert.All(await Task.WhenAll(Enumerable.Range(0, Count).Select(_ => CallAndBlockAsync(client, continued))), Assert.True);
         }
+    }
+
+    private static async Task<bool> CallAndBlockAsync(MembershipClient client, CountdownEvent continued)
+    {
+        (await client.DeleteNetworkAsync(Clients.Ops).ConfigureAwait(false)).Require();
+        continued.Signal();
+        return continued.Wait(Wait.Limit);
     }
 
     private sealed class CountingContext : SynchronizationContext
