@@ -66,7 +66,8 @@ public static class MembershipTestServices
     }
 
     private static bool IsHostedPart(ServiceDescriptor service) =>
-        service.ImplementationType == typeof(MembershipReplicaService) || service.ImplementationType == typeof(RegistryServerService);
+        service.ImplementationType is { } type
+        && (type == typeof(MembershipReplicaService) || type == typeof(RegistryServerService) || type == typeof(RegistryHandlersService));
 
     private static IServiceCollection ResetOptions<T>(this IServiceCollection services)
         where T : class =>

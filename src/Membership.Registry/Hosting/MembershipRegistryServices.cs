@@ -47,8 +47,8 @@ public static class MembershipRegistryServices
     /// <param name="services">The host's services.</param>
     /// <param name="wire">The address of the endpoint, and its limits.</param>
     /// <param name="secret">
-    /// The cluster's secret, which the caller disposes. Its id becomes the replica's <see cref="MembershipReplicaOptions.SecretId"/>, unless that option is
-    /// already set.
+    /// The cluster's secret, which the caller disposes. The replica's <see cref="MembershipReplicaOptions.SecretId"/> and
+    /// <see cref="MembershipReplicaOptions.PeerKey"/> are derived from it, unless they are already set.
     /// </param>
     /// <param name="configure">Sets the options of the registry; null for the defaults.</param>
     /// <returns>The services.</returns>
@@ -110,8 +110,8 @@ public static class MembershipRegistryServices
             {
                 var secret = provider.GetRequiredService<ClusterSecret>();
                 options.SecretId ??= secret.Id;
+                if (options.PeerKey.IsEmpty) options.PeerKey = secret.MakePeerKey();
                 options.AcceptOtherOf(secret);
-                options.OptionalPeerKeys = (secret.MakePeerKey(), secret.Other?.MakePeerKey());
             }
             catch (OptionsValidationException e)
             {
@@ -129,6 +129,7 @@ public static class MembershipRegistryServices
             provider.GetService<TimeProvider>()));
         services.TryAddSingleton<IMembership>(provider => provider.GetRequiredService<RegistryHandlers>().CreateClient());
         if (listens) services.AddSingleton<IHostedService, RegistryServerService>();
+        else services.AddSingleton<IHostedService, RegistryHandlersService>();
         return services;
     }
 

@@ -24,6 +24,19 @@ internal sealed class RegistryServerService(IServiceProvider services, ILogger<R
     public Task StopAsync(CancellationToken cancellationToken) => _server?.StopAsync(cancellationToken) ?? Task.CompletedTask;
 }
 
+/// <summary>Creates the handlers when a host without an endpoint starts. They hold the admin tokens, which the replica needs for its peers' requests.</summary>
+/// <param name="services">Creates the handlers, after the options have been validated.</param>
+internal sealed class RegistryHandlersService(IServiceProvider services) : IHostedService
+{
+    public Task StartAsync(CancellationToken cancellationToken)
+    {
+        services.GetRequiredService<RegistryHandlers>();
+        return Task.CompletedTask;
+    }
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+}
+
 /// <summary>Validates the options when the host starts, and reports all invalid ones together.</summary>
 internal sealed class RegistryOptionsValidator : IValidateOptions<RegistryOptions>, IValidateOptions<WireSetup>
 {

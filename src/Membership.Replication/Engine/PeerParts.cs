@@ -19,7 +19,7 @@ internal sealed class PeerParts
         var (options, time, store) = (context.Options, context.Time, files.Store);
         Self = new(options.ClusterId, options.ReplicaId, files.Folder.Meta?.Incarnation ?? FolderMeta.NewIncarnation())
         {
-            Proof = CreateProof(store),
+            Proof = CreateProof(),
             Founding = new(() => store.Summary.FoundingId),
             Releases = new(uint.Min(ReleaseCheck.OldestStateVersion, options.Limits.NewestStateVersion), context.Logger),
         };
@@ -93,14 +93,12 @@ internal sealed class PeerParts
         return listener;
     }
 
-    private PeerProof? CreateProof(MembershipStore store)
+    private PeerProof? CreateProof()
     {
         var options = _context.Options;
-        var isOptional = options.PeerKey.IsEmpty;
-        var (key, other) = isOptional ? options.OptionalPeerKeys : (options.PeerKey, options.OtherPeerKey);
-        if (key.IsEmpty) return null;
+        if (options.PeerKey.IsEmpty) return null;
         var lines = new LogThrottle(LogThrottle.ConnectionPause, _context.Time);
-        return new(key, () => store.Summary.Version >= PeerProof.SinceStateVersion, other) { IsOptional = isOptional, Mismatched = Log };
+        return new(options.PeerKey, options.OtherPeerKey) { Mismatched = Log };
 
         void Log(string replicaId)
         {

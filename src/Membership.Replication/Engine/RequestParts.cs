@@ -30,7 +30,7 @@ internal sealed class RequestParts
         cluster.Contact.Lost += Leader.Refresh;
         cluster.Contact.Regained += Leader.Refresh;
         Limit = new(cluster, store, options.OwnLimit, raft.IsVoter);
-        Upgrade = new(cluster, store, options.AllowedStateVersion, Limit, raft.IsVoter, peers.Self.Proof, logger);
+        Upgrade = new(cluster, store, options.AllowedStateVersion, Limit, raft.IsVoter, logger);
         var own = new LeaderEntries(store, Upgrade, storage.Views.Checkpoints);
         var notice = new CommitNotice(cluster, log, voter => channels.Find(directory.FindIdByRaftEndPoint(voter.EndPoint)));
         Leadership = new(

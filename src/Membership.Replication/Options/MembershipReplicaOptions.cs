@@ -60,9 +60,9 @@ public sealed class MembershipReplicaOptions
     public string? SecretId { get; set; }
 
     /// <summary>
-    /// A shared key of at least 32 bytes that replicas use to authenticate each other, or empty for none. <c>UseSecret</c> and <c>membership-server</c> derive
-    /// it from the cluster secret. From state version 3, a replica with a key rejects replicas that cannot prove they have it. If this is empty, a host with a
-    /// registry proves the derived key to its peers, but does not require it of them. Stop all replicas before adding any other key to an existing cluster.
+    /// A shared key of at least 32 bytes that replicas use to authenticate each other, or empty for none. A replica with a key rejects every replica that
+    /// cannot prove it has the same one. A host with a registry, <c>UseSecret</c> and <c>membership-server</c> derive it from the cluster secret. Stop all
+    /// replicas before adding a key to a cluster, or setting another one.
     /// </summary>
     public ReadOnlyMemory<byte> PeerKey { get; set; }
 
@@ -244,9 +244,6 @@ public sealed class MembershipReplicaOptions
 
     /// <summary>The peer key of the second secret while the secret is replaced; otherwise empty.</summary>
     internal ReadOnlyMemory<byte> OtherPeerKey { get; set; }
-
-    /// <summary>The keys of the registry's secrets. Without a <see cref="PeerKey"/>, the replica proves and accepts them, but does not require them.</summary>
-    internal (ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Other) OptionalPeerKeys { get; set; }
 
     /// <summary>The address to listen at for the peer channel.</summary>
     internal IPEndPoint PeerListen => HasOneAddress ? RaftListen : PeerListenEndPoint ?? ListenAt(Self.PeerEndPoint)!;

@@ -10,14 +10,12 @@ namespace Membership.Replication.Requests;
 
 /// <summary>Finds the newest state version that every voter supports. Runs on the leader.</summary>
 /// <remarks>
-/// Source: reference/formats.md. The cluster keeps its version while a voter does not answer or supports no newer version. It also keeps its version
-/// while a voter has a different peer key or lacks one, because from <see cref="PeerProof.SinceStateVersion"/> on, the other replicas would refuse the
-/// connections of that voter, unless no voter requires a key. A voter that holds the version reports the held version as its newest one.
+/// Source: reference/formats.md. The cluster keeps its version while a voter does not answer or supports no newer version. A voter that holds the
+/// version reports the held version as its newest one.
 /// </remarks>
 internal sealed class VersionUpgrade(
-    ReplicaCluster cluster, MembershipStore store, uint newest, StateLimitChoice limit, Func<string, bool> isVoter, PeerProof? proof, ILogger logger)
+    ReplicaCluster cluster, MembershipStore store, uint newest, StateLimitChoice limit, Func<string, bool> isVoter, ILogger logger)
 {
-    private readonly HashSet<string> _withOtherKey = [];
     private volatile TaskCompletionSource _checked = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     // The state version that every voter supports; 0 when it is not known.
@@ -50,16 +48,10 @@ internal sealed class VersionUpgrade(
 
     private void FindTarget(List<PeerStatus> statuses)
     {
-        var isKeyRequired = proof is { IsOptional: false } || statuses.Any(status => status.PeerKeyId is not null);
-        var lockedOut = isKeyRequired ? statuses.FindAll(HasOtherKey) : [];
-        foreach (var other in lockedOut.Where(status => _withOtherKey.Add(status.ReplicaId))) logger.HoldsVersion(other.ReplicaId);
-        var isReady = statuses.Count >= cluster.Members.Count - 1 && lockedOut.Count == 0;
+        var isReady = statuses.Count >= cluster.Members.Count - 1;
         var target = isReady ? statuses.Select(status => status.NewestStateVersion).Append(newest).Min() : 0;
         if (target > store.Summary.Version && target != _target) logger.VersionKnown(target);
         _target = target;
         Interlocked.Exchange(ref _checked, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
     }
-
-    private bool HasOtherKey(PeerStatus status) =>
-        status.NewestStateVersion >= PeerProof.SinceStateVersion && (status.PeerKeyId ?? status.OptionalKeyId) != proof?.KeyId;
 }

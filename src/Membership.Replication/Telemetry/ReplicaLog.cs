@@ -364,11 +364,6 @@ internal static partial class ReplicaLog
     [LoggerMessage(193, LogLevel.Error, "{Replica} has a different cluster secret.")]
     public static partial void HasOtherSecret(this ILogger logger, string replica);
 
-    /// <summary>The cluster cannot use new features until that replica is corrected.</summary>
-    [OperatorAction("Remove that replica, then add it back with an empty data folder and the same secret file as the others.")]
-    [LoggerMessage(194, LogLevel.Warning, "The state version cannot be upgraded: {Replica} and this replica do not have the same cluster secret.")]
-    public static partial void HoldsVersion(this ILogger logger, string replica);
-
     // The application's work.
 
     /// <summary>Later events of a subscription wait until the call succeeds.</summary>

@@ -101,7 +101,7 @@ public sealed class FoundingIdTests(ITestOutputHelper output)
         Assert.Contains(Refusal, fault.Message, StringComparison.Ordinal);
     }
 
-    private static PeerIdentity IdentityOf(string id, Func<ulong> founding) => new("alpha", id, 1) { Proof = new(new byte[32], () => true), Founding = new(founding) };
+    private static PeerIdentity IdentityOf(string id, Func<ulong> founding) => new("alpha", id, 1) { Proof = new(new byte[32]), Founding = new(founding) };
 
     private static async Task AssertAsync(Task step, bool passes)
     {

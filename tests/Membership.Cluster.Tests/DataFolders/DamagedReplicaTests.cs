@@ -106,6 +106,7 @@ public sealed class DamagedReplicaTests(ITestOutputHelper output) : IDisposable
         var isAlone = true;
         await using var group = new ReplicaGroup(output, 3, Real.Sockets)
         {
+            PeerKey = null,
             Configure = options =>
             {
                 options.SnapshotBytes = 64 << 10;

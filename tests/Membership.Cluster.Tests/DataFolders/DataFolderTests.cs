@@ -158,7 +158,7 @@ public sealed class DataFolderTests(ITestOutputHelper output)
     [InlineData(5, ReplicaRole.Standby)]
     public async Task A_peer_that_is_still_opening_its_folder_is_asked_again(ulong revision, ReplicaRole role)
     {
-        await using var group = new ReplicaGroup(output, 3, Real.Sockets);
+        await using var group = new ReplicaGroup(output, 3, Real.Sockets) { PeerKey = null };
         var questions = 0;
         var opening = new ScriptedService
         {

@@ -16,7 +16,7 @@ internal sealed class ClusterClient(string clusterId, string replicaId, byte[] k
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
     private readonly SortedDictionary<string, PeerClient> _peers = new(StringComparer.Ordinal);
-    private readonly PeerIdentity _self = new(clusterId, replicaId, Draw()) { Proof = new(key, static () => false) };
+    private readonly PeerIdentity _self = new(clusterId, replicaId, Draw()) { Proof = new(key) };
     private readonly RequestIds _ids = new();
     private string? _leader;
 

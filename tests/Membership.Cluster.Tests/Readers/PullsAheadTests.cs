@@ -105,7 +105,7 @@ public sealed class PullsAheadTests(ITestOutputHelper output)
         await leader.AddReaderAsync(group.NewReader("far"));
         for (var i = 0; i < 40; i++) Assert.True((await leader.RegisterAsync()).IsOk);
         var options = group.OptionsOf("far");
-        var self = new PeerIdentity(group.ClusterId, "far", 1) { Proof = new(options.PeerKey, () => true) };
+        var self = new PeerIdentity(group.ClusterId, "far", 1) { Proof = new(options.PeerKey) };
         var peer = new PeerClient(new("r1", group.AddressOf("r1").PeerEndPoint), self, options: options.Peers);
         await peer.GetCheckpointsAsync();
         return peer;

@@ -69,7 +69,7 @@ public sealed class ReaderListTests(ITestOutputHelper output)
         var (leader, address) = (await group.LeaderAsync(), group.NewReader("far"));
         await leader.AddReaderAsync(address);
         var options = group.OptionsOf("far");
-        var self = new PeerIdentity(group.ClusterId, "far", 1) { Proof = new(options.PeerKey, () => true) };
+        var self = new PeerIdentity(group.ClusterId, "far", 1) { Proof = new(options.PeerKey) };
         await using var peer = new PeerClient(new("r1", group.AddressOf("r1").PeerEndPoint), self, options: options.Peers);
         var pull = new PullRequest(0, 0, 1 << 10);
         Assert.NotEmpty((await peer.PullAsync(pull)).Entries);

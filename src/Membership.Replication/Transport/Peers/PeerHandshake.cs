@@ -21,30 +21,6 @@ internal static class PeerHandshake
         PeerAddress peer, PreambleProtocol protocol, PeerIdentity self, ReplicaTls? tls, PeerOptions options, TimeProvider time,
         CancellationToken cancellationToken)
     {
-        var hadProof = self.Proof?.IsFor(peer.ReplicaId);
-        try
-        {
-            return await OpenOnceAsync(peer, protocol, self, tls, options, time, cancellationToken).ConfigureAwait(false);
-        }
-        catch (IOException first) when (self.Proof?.IsFor(peer.ReplicaId) != hadProof)
-        {
-            try
-            {
-                // An older release refuses the proof, but accepts a connection without it.
-                return await OpenOnceAsync(peer, protocol, self, tls, options, time, cancellationToken).ConfigureAwait(false);
-            }
-            catch (IOException) when (first is PreambleException)
-            {
-                // Only the first attempt has found the cause, such as another secret.
-                throw new PreambleException(first.Message);
-            }
-        }
-    }
-
-    private static async Task<PeerLink> OpenOnceAsync(
-        PeerAddress peer, PreambleProtocol protocol, PeerIdentity self, ReplicaTls? tls, PeerOptions options, TimeProvider time,
-        CancellationToken cancellationToken)
-    {
         using var limit = new TimeLimit(options.ConnectTimeout, time, cancellationToken);
         var connection = await options.Network.ConnectAsync(peer.EndPoint, limit.Token).ConfigureAwait(false);
         return await ConnectAsync(connection.OpenStream(), protocol, self, peer.ReplicaId, tls, options.HandshakeTimeout, time, cancellationToken).ConfigureAwait(false);

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
 using Membership.State;
@@ -43,42 +42,19 @@ internal sealed record PeerIdentity
 }
 
 /// <summary>Lets two replicas prove to each other that they have the cluster's shared key.</summary>
-/// <remarks>
-/// Each end sends random bytes, and then a keyed hash of both ends' random bytes and identities. The first releases do not support this proof. Replicas of
-/// those releases are accepted without it until the state shows that every voter supports it. Thread-safe.
-/// </remarks>
+/// <remarks>Each end sends random bytes, and then a keyed hash of both ends' random bytes and identities. Thread-safe.</remarks>
 /// <param name="key">The shared key.</param>
-/// <param name="isRequired">Returns true when every voter supports the proof.</param>
 /// <param name="otherKey">A second key that the other end may prove while the secret is replaced; empty for none.</param>
-internal sealed class PeerProof(ReadOnlyMemory<byte> key, Func<bool> isRequired, ReadOnlyMemory<byte> otherKey = default)
+internal sealed class PeerProof(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> otherKey = default)
 {
     /// <summary>The number of random bytes that each end sends.</summary>
     public const int NonceBytes = 16;
 
-    /// <summary>The first state version at which every voter supports this proof.</summary>
-    public const uint SinceStateVersion = 3;
-
-    private readonly ConcurrentDictionary<string, bool> _refused = [];
-
     /// <summary>Identifies the key without revealing it.</summary>
     public string KeyId { get; } = Convert.ToHexStringLower(HMACSHA256.HashData(key.Span, "membership peer key"u8).AsSpan(0, 4));
 
-    /// <summary>True when the proof is never required, because the host has configured no key and its peers may have none.</summary>
-    public bool IsOptional { get; init; }
-
-    /// <summary>Receives the id of a called replica that has another key. No exception reports this if the attempt without a proof then succeeds.</summary>
+    /// <summary>Receives the id of a called replica that has another key.</summary>
     public Action<string>? Mismatched { get; init; }
-
-    /// <summary>True when a peer without a proof must be refused.</summary>
-    public bool IsRequired => !IsOptional && isRequired();
-
-    /// <summary>Returns true when the next connection to this peer should use the proof.</summary>
-    public bool IsFor(string replicaId) => IsRequired || !_refused.GetValueOrDefault(replicaId);
-
-    /// <summary>
-    /// Records that a peer closed the connection. While the proof is not required, the next attempt uses it only if this attempt did not use it.
-    /// </summary>
-    public void RecordRefusal(string replicaId, bool wasOffered) => _refused[replicaId] = wasOffered;
 
     /// <summary>Checks the hash of the accepting end, then sends the hash of this end.</summary>
     /// <exception cref="PreambleException">The other end has another key.</exception>

@@ -96,11 +96,8 @@ internal sealed record PeerStatus
     /// <summary>The id of the second secret, which the replica accepts while the secret is replaced; null when there is none.</summary>
     public string? OtherSecretId { get; init; }
 
-    /// <summary>The value of <see cref="PeerProof.KeyId"/>; null when there is none, or when not reported.</summary>
+    /// <summary>The value of <see cref="PeerProof.KeyId"/>; null without a key. A leader on 1.1.0 compares it before it raises the state version.</summary>
     public string? PeerKeyId { get; init; }
-
-    /// <summary>Replaces <see cref="PeerKeyId"/> for an optional key, which must not make a leader of an older release hold the state version.</summary>
-    public string? OptionalKeyId { get; init; }
 
     /// <summary>A text that is equal for replicas with the same admin tokens; null when the replica serves no clients, or when not reported.</summary>
     public string? AdminTokens { get; init; }
@@ -217,7 +214,6 @@ internal sealed record PeerStatus
         .With("FullestRoom", OptionalText, s => s.FullestRoom, (s, value) => s with { FullestRoom = value })
         .With("FullestRoomPercent", I32, s => s.FullestRoomPercent, (s, value) => s with { FullestRoomPercent = value })
         .With("ConnectionsPercent", OptionalNumber(I32), s => s.ConnectionsPercent, (s, value) => s with { ConnectionsPercent = value })
-        .With("OptionalKeyId", OptionalText, s => s.OptionalKeyId, (s, value) => s with { OptionalKeyId = value })
         .With("BrokenInvariants", OptionalText, s => s.BrokenInvariants, (s, value) => s with { BrokenInvariants = value })
         .With("Jobs", Optional(ArrayOf(Text)), s => s.Jobs, (s, value) => s with { Jobs = value });
 

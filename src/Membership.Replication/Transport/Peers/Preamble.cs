@@ -61,24 +61,15 @@ internal static class Preamble
         time,
         async token =>
         {
-            var proof = self.Proof is { } own && own.IsFor(expectedReplica ?? "") ? own : null;
-            var nonce = proof is null ? [] : RandomNumberGenerator.GetBytes(PeerProof.NonceBytes);
-            try
-            {
-                await WriteAsync(stream, protocol, self, self.Founding?.Id ?? 0, nonce, token).ConfigureAwait(false);
-                var (peer, _, _, founding) = await ReadAsync(stream, [protocol], token).ConfigureAwait(false);
-                Check(self, peer);
-                if (expectedReplica is not null && peer.ReplicaId != expectedReplica)
-                    throw new PreambleException($"replica {expectedReplica} expected, {peer} found");
-                if (proof is not null) await proof.ConnectAsync(stream, nonce, self, peer, token).ConfigureAwait(false);
-                self.Founding?.CheckCalled(peer, founding);
-                return peer;
-            }
-            catch (IOException)
-            {
-                self.Proof?.RecordRefusal(expectedReplica ?? "", wasOffered: proof is not null);
-                throw;
-            }
+            var nonce = self.Proof is null ? [] : RandomNumberGenerator.GetBytes(PeerProof.NonceBytes);
+            await WriteAsync(stream, protocol, self, self.Founding?.Id ?? 0, nonce, token).ConfigureAwait(false);
+            var (peer, _, _, founding) = await ReadAsync(stream, [protocol], token).ConfigureAwait(false);
+            Check(self, peer);
+            if (expectedReplica is not null && peer.ReplicaId != expectedReplica)
+                throw new PreambleException($"replica {expectedReplica} expected, {peer} found");
+            if (self.Proof is { } proof) await proof.ConnectAsync(stream, nonce, self, peer, token).ConfigureAwait(false);
+            self.Founding?.CheckCalled(peer, founding);
+            return peer;
         },
         cancellationToken);
 
@@ -109,8 +100,8 @@ internal static class Preamble
             var (peer, protocol, isProven, founding) = await ReadAsync(stream, protocols, token).ConfigureAwait(false);
             admit(peer);
             if (isProven && self.Proof is null) throw new PreambleException($"{peer} proves that it has a key, but this replica has none");
-            if (!isProven && self.Proof is { IsRequired: true })
-                throw new PreambleException($"{peer} does not prove that it has the cluster's key: it needs the same cluster secret or PeerKey");
+            if (!isProven && self.Proof is not null) throw new PreambleException(
+                $"{peer} does not prove that it has the cluster's key: it needs the same cluster secret or PeerKey, and release 1.1.0 or later");
             var nonce = new byte[isProven ? PeerProof.NonceBytes : 0];
             await stream.ReadExactlyAsync(nonce, token).ConfigureAwait(false);
             await WriteAsync(stream, protocol, self, founding == 0 ? 0 : self.Founding?.Id ?? 0, [], token).ConfigureAwait(false);
