@@ -4,7 +4,6 @@ using System.Text;
 using Membership;
 using Membership.Client;
 using Microsoft.AspNetCore.Mvc;
-using Results = Microsoft.AspNetCore.Http.Results;
 
 namespace SmallRegistry;
 

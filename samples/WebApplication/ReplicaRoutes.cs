@@ -2,7 +2,6 @@ using Membership;
 using Membership.Queries;
 using Membership.Replication;
 using Membership.Web;
-using Results = Microsoft.AspNetCore.Http.Results;
 
 namespace SmallRegistry;
 

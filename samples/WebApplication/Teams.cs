@@ -1,7 +1,6 @@
 using Membership;
 using Membership.Client;
 using Microsoft.AspNetCore.Mvc;
-using Results = Microsoft.AspNetCore.Http.Results;
 
 namespace SmallRegistry;
 

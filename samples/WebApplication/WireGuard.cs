@@ -6,7 +6,6 @@ using Membership;
 using Membership.Client;
 using Membership.Queries;
 using Membership.Web;
-using Results = Microsoft.AspNetCore.Http.Results;
 
 namespace SmallRegistry;
 

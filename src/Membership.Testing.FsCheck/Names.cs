@@ -66,7 +66,7 @@ internal sealed record Names(ImmutableSortedDictionary<string, NodeId> Nodes, Im
             .Aggregate(this, (known, step) => known.With(step.First.NewName, step.Second.Mutation, step.Third));
 
     // When the id of a deleted network is used again, that network loses its name.
-    private Names With(string? newName, Mutation mutation, Results results) => (newName, mutation) switch
+    private Names With(string? newName, Mutation mutation, MutationResults results) => (newName, mutation) switch
     {
         ({ } name, RegisterNode or EnrolNode) when !results.Flag =>
             this with { Nodes = Nodes.SetItem(name, results.Node), OfNodes = OfNodes.SetItem(results.Node, name) },

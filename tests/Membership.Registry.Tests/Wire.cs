@@ -27,7 +27,10 @@ internal static class Wire
 
     public static T Complete<T>(string json, IProposalInputs inputs)
         where T : Mutation =>
-        Assert.IsAssignableFrom<T>(Assert.IsType<MutationCommand>(Read(json).Command).Complete(inputs));
+        Assert.IsAssignableFrom<T>(Complete(Assert.IsType<MutationCommand>(Read(json).Command), inputs));
+
+    /// <summary>Returns the mutation that the log gets: the handlers replace its tokens, and then the replica checks its keys and documents.</summary>
+    public static Mutation Complete(MutationCommand command, IProposalInputs inputs) => MutationChecks.Judge(command.ReplaceTokens(inputs));
 
     public static T Query<T>(string json)
         where T : Query =>

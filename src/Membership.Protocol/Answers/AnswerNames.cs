@@ -18,23 +18,10 @@ internal static class AnswerNames
     public const string RetryAfterMs = "retry_after_ms";
     public const string Settle = "settle";
     public const string Oldest = "oldest";
-    public const string Truncated = "truncated";
-    public const string IgnoredFields = "ignored_fields";
     public const string Revision = "revision";
-    public const string Next = "next";
     public const string More = "more";
-    public const string Address = "address";
-    public const string Role = "role";
-    public const string Existing = "existing";
 
     /// <summary>The <see cref="Field"/> of an error whose cause is the state version of the cluster.</summary>
     internal const string StateVersion = "state_version";
-    public const string KeyVersion = "key_version";
-    public const string TaskExec = "task_exec";
-    public const string MaxMembers = "max_members";
-    public const string AllowedPorts = "allowed_ports";
-    public const string Description = "description";
-    public const string Tags = "tags";
-    public const string Managed = "managed";
     public const string Index = "index";
 }

@@ -69,7 +69,7 @@ internal static class AnswerParts
     /// <summary>Returns the cursor that is a revision. It is a text, because a number would mean an id.</summary>
     public static PageCursor? RevisionCursor(ulong? revision) => Cursor(revision?.ToString(NumberFormatInfo.InvariantInfo));
 
-    private static long? ExpiryIn(Results results) => results.ExpiresAt == 0 ? null : results.ExpiresAt * 1000L;
+    private static long? ExpiryIn(MutationResults results) => results.ExpiresAt == 0 ? null : results.ExpiresAt * 1000L;
 
     private sealed class RulesType : FieldType<RuleSet>
     {

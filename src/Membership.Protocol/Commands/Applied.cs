@@ -7,13 +7,13 @@ namespace Membership.Protocol.Commands;
 /// <summary>A successful mutation, from which its answer is made.</summary>
 internal sealed record Applied<T>(T Mutation, Effects Effects)
 {
-    public Results Results => Effects.Results;
+    public MutationResults Results => Effects.Results;
 }
 
 /// <summary>The effects of a mutation.</summary>
 /// <param name="Results">The results in its outcome.</param>
 /// <param name="Network">The network whose documents the answer shows; null when it shows none, or when the caller has no right to see them.</param>
-internal readonly record struct Effects(Results Results, NetworkVersion? Network)
+internal readonly record struct Effects(MutationResults Results, NetworkVersion? Network)
 {
     /// <summary>The join keys that the request has created; null when the answer shows no secret.</summary>
     public JoinKeySecrets? JoinKeys { get; init; }

@@ -29,6 +29,8 @@ internal sealed class StepInputs(IProposalInputs inputs) : IProposalInputs
         : _networkFrom is null ? inputs.MakeProof(network, token)
         : null;
 
+    public TokenProof? MakeProofFor(TokenVerifier verifier, string token) => inputs.MakeProofFor(verifier, token);
+
     private Mutation Complete(MutationCommand command, TransactionStep step, int index)
     {
         _networkFrom = step.NetworkFrom;

@@ -23,7 +23,7 @@ internal static class SuspendedAdmissions
         foreach (var step in command.AppliedSteps(outcome.Transaction, shared: default) ?? []) Check(step.Mutation, step.Effects.Results);
         return suspended;
 
-        void Check(Mutation mutation, Results results)
+        void Check(Mutation mutation, MutationResults results)
         {
             if (AdmittedBy(mutation, results) is not { } member) return;
 
@@ -35,7 +35,7 @@ internal static class SuspendedAdmissions
         }
     }
 
-    private static NodeAddress? AdmittedBy(Mutation mutation, in Results results) => mutation switch
+    private static NodeAddress? AdmittedBy(Mutation mutation, in MutationResults results) => mutation switch
     {
         EnrolNode enrolment => new(enrolment.Network, results.Node),
         JoinWithKey join => new(join.Network, join.Node),

@@ -7,7 +7,7 @@ namespace Membership.Protocol.Json;
 /// <summary>
 /// Lets <see cref="JsonSerializer"/> write and read the values of this library in the format of the protocol. Ids of nodes and networks are numbers,
 /// keys are base64, and addresses and request ids are strings. Codes, roles, join rules, setters and the causes of removals appear by name.
-/// <see cref="Results"/> contain only the fields that have a value.
+/// <see cref="MutationResults"/> contain only the fields that have a value.
 /// </summary>
 /// <example><code>options.Converters.Add(new MembershipJsonConverter());</code></example>
 public sealed class MembershipJsonConverter : JsonConverterFactory

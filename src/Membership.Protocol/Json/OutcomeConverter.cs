@@ -32,7 +32,7 @@ internal sealed class OutcomeConverter : JsonConverter<Outcome>
             reader.Read();
             if (Is(nameof(Outcome.Code))) outcome = outcome with { Code = ValueConverters.Code.Read(ref reader, typeof(Code), options) };
             else if (Is(nameof(Outcome.Revision))) outcome = outcome with { Revision = reader.GetUInt64() };
-            else if (Is(nameof(Outcome.Results))) outcome = outcome with { Results = Results.Read(ref reader, typeof(Results), options) };
+            else if (Is(nameof(Outcome.Results))) outcome = outcome with { Results = Results.Read(ref reader, typeof(MutationResults), options) };
             else if (Is(nameof(Outcome.Repeated))) outcome = outcome with { Repeated = reader.GetBoolean() };
             else reader.Skip();
         }
@@ -42,34 +42,34 @@ internal sealed class OutcomeConverter : JsonConverter<Outcome>
 }
 
 /// <summary>Converts results. Empty fields are omitted, because a reader would take a network id of 0 for the backbone.</summary>
-internal sealed class ResultsConverter : JsonConverter<Results>
+internal sealed class ResultsConverter : JsonConverter<MutationResults>
 {
-    public override void Write(Utf8JsonWriter writer, Results value, JsonSerializerOptions options)
+    public override void Write(Utf8JsonWriter writer, MutationResults value, JsonSerializerOptions options)
     {
         writer.WriteStartObject();
-        if (!value.Node.IsNobody) writer.WriteNumber(MemberName.Of(nameof(Results.Node), options), value.Node.Value);
-        if (!value.Network.IsBackbone) writer.WriteNumber(MemberName.Of(nameof(Results.Network), options), value.Network.Value);
-        if (value.Role != Role.None) writer.WriteString(MemberName.Of(nameof(Results.Role), options), value.Role.ToText());
-        if (value.Number != 0) writer.WriteNumber(MemberName.Of(nameof(Results.Number), options), value.Number);
-        if (value.Flag) writer.WriteBoolean(MemberName.Of(nameof(Results.Flag), options), true);
+        if (!value.Node.IsNobody) writer.WriteNumber(MemberName.Of(nameof(MutationResults.Node), options), value.Node.Value);
+        if (!value.Network.IsBackbone) writer.WriteNumber(MemberName.Of(nameof(MutationResults.Network), options), value.Network.Value);
+        if (value.Role != Role.None) writer.WriteString(MemberName.Of(nameof(MutationResults.Role), options), value.Role.ToText());
+        if (value.Number != 0) writer.WriteNumber(MemberName.Of(nameof(MutationResults.Number), options), value.Number);
+        if (value.Flag) writer.WriteBoolean(MemberName.Of(nameof(MutationResults.Flag), options), true);
         writer.WriteEndObject();
     }
 
-    public override Results Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+    public override MutationResults Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
     {
         if (reader.TokenType != JsonTokenType.StartObject) throw new JsonException();
-        var results = default(Results);
+        var results = default(MutationResults);
         string? name = null;
         bool Is(string member) => MemberName.Is(name, member, options);
         while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
         {
             name = reader.GetString();
             reader.Read();
-            if (Is(nameof(Results.Node))) results = results with { Node = ValueConverters.Node.Read(ref reader, typeof(NodeId), options) };
-            else if (Is(nameof(Results.Network))) results = results with { Network = ValueConverters.Network.Read(ref reader, typeof(NetworkId), options) };
-            else if (Is(nameof(Results.Role))) results = results with { Role = ValueConverters.Role.Read(ref reader, typeof(Role), options) };
-            else if (Is(nameof(Results.Number))) results = results with { Number = reader.GetUInt32() };
-            else if (Is(nameof(Results.Flag))) results = results with { Flag = reader.GetBoolean() };
+            if (Is(nameof(MutationResults.Node))) results = results with { Node = ValueConverters.Node.Read(ref reader, typeof(NodeId), options) };
+            else if (Is(nameof(MutationResults.Network))) results = results with { Network = ValueConverters.Network.Read(ref reader, typeof(NetworkId), options) };
+            else if (Is(nameof(MutationResults.Role))) results = results with { Role = ValueConverters.Role.Read(ref reader, typeof(Role), options) };
+            else if (Is(nameof(MutationResults.Number))) results = results with { Number = reader.GetUInt32() };
+            else if (Is(nameof(MutationResults.Flag))) results = results with { Flag = reader.GetBoolean() };
             else reader.Skip();
         }
 

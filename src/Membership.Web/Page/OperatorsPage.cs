@@ -6,7 +6,6 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using HttpResults = Microsoft.AspNetCore.Http.Results;
 
 namespace Membership.Web.Page;
 
@@ -41,7 +40,7 @@ internal sealed class OperatorsPage
     public void Map(RouteGroupBuilder group)
     {
         var page = Read("page.html");
-        group.MapGet("/", (HttpRequest request) => RedirectToFolder(request) ?? HttpResults.Bytes(page, "text/html; charset=utf-8"));
+        group.MapGet("/", (HttpRequest request) => RedirectToFolder(request) ?? Results.Bytes(page, "text/html; charset=utf-8"));
         MapFile(group, "page.css", "text/css; charset=utf-8");
         MapFile(group, "network.css", "text/css; charset=utf-8");
         MapFile(group, "page.svg", "image/svg+xml");
@@ -64,13 +63,13 @@ internal sealed class OperatorsPage
     private static IResult? RedirectToFolder(HttpRequest request)
     {
         var path = (request.PathBase + request.Path).ToUriComponent();
-        return path.EndsWith('/') ? null : HttpResults.Redirect(path[(path.LastIndexOf('/') + 1)..] + "/");
+        return path.EndsWith('/') ? null : Results.Redirect(path[(path.LastIndexOf('/') + 1)..] + "/");
     }
 
     private static void MapFile(RouteGroupBuilder group, string name, string type)
     {
         var content = Read(name);
-        group.MapGet("/" + name, () => HttpResults.Bytes(content, type));
+        group.MapGet("/" + name, () => Results.Bytes(content, type));
     }
 
     private static byte[] Read(string name)

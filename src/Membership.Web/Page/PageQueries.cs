@@ -8,7 +8,6 @@ using Membership.State;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
-using HttpResults = Microsoft.AspNetCore.Http.Results;
 
 namespace Membership.Web.Page;
 
@@ -61,25 +60,25 @@ internal sealed class PageQueries(Lazy<MembershipReplica> replica, TimeProvider 
     {
         return ToId(id) is { } network && viewer.GetNetwork(network).Answer is { } answer
             ? Json(PageJson.Default.NetworkView, NetworkView.Of(answer, state.Limits))
-            : HttpResults.NotFound();
+            : Results.NotFound();
     });
 
     private IResult ListMembers(int id, uint? node, string? after, int? limit) => Read((viewer, state) =>
     {
-        if (ToId(id) is not { } network) return HttpResults.NotFound();
+        if (ToId(id) is not { } network) return Results.NotFound();
         if (node is { } wanted)
         {
             var one = viewer.GetMember(network, new(wanted));
             return Json(PageJson.Default.Members, new(one.IsOk ? [MemberView.Of(one.Answer!, state.Limits, new(viewer))] : [], null));
         }
 
-        if (viewer.ListNodes(network, Clamp(limit), ReadCursor(after)).Answer is not { } page) return HttpResults.NotFound();
+        if (viewer.ListNodes(network, Clamp(limit), ReadCursor(after)).Answer is not { } page) return Results.NotFound();
         return Json(PageJson.Default.Members, new(page.Items.Select(member => MemberView.Of(member, state.Limits, new(viewer))), WriteCursor(page.Next)));
     });
 
     private IResult ListJoins(int id) => Read((viewer, state) =>
     {
-        if (ToId(id) is not { } network || viewer.ListJoinKeys(network).Answer is not { } keys) return HttpResults.NotFound();
+        if (ToId(id) is not { } network || viewer.ListJoinKeys(network).Answer is not { } keys) return Results.NotFound();
         var requests = viewer.ListJoinRequests(network).Answer!.Select(request => JoinRequestView.Of(request, new(viewer)));
         var removals = viewer.ListRemovals(network, limit: PageDefault).Answer!;
         var first = removals.Items.Select(removal => RemovalView.Of(network, removal, new(viewer), state));
@@ -105,7 +104,7 @@ internal sealed class PageQueries(Lazy<MembershipReplica> replica, TimeProvider 
 
         IResult Scan() => Read((viewer, state) =>
         {
-            if (ToId(id) is not { } network || viewer.GetNetwork(network).Answer is not { } answer) return HttpResults.NotFound();
+            if (ToId(id) is not { } network || viewer.GetNetwork(network).Answer is not { } answer) return Results.NotFound();
             return Json(type, read(state, viewer, answer));
         });
     }
@@ -172,7 +171,7 @@ internal sealed class PageQueries(Lazy<MembershipReplica> replica, TimeProvider 
 
     // Serializes at once, because a view may contain lazy sequences over the borrowed state.
     private static IResult Json<T>(JsonTypeInfo<T> type, T answer) =>
-        HttpResults.Text(JsonSerializer.SerializeToUtf8Bytes(answer, type), "application/json; charset=utf-8");
+        Results.Text(JsonSerializer.SerializeToUtf8Bytes(answer, type), "application/json; charset=utf-8");
 
     private long Now => time.GetUtcNow().ToUnixTimeMilliseconds();
 

@@ -9,18 +9,18 @@ namespace Membership;
 /// The revision at which the mutation was first accepted or rejected. A retry returns the same revision. The revision is 0 when nothing was proposed.
 /// </param>
 /// <param name="Results">
-/// The results. On a rejection all fields are empty, except that the rejection of a guest has its expiry in <see cref="Results.Number"/>. An empty network id
+/// The results. On a rejection all fields are empty, except that the rejection of a guest has its expiry in <see cref="MutationResults.Number"/>. An empty network id
 /// looks like the id of the backbone. Prefer <see cref="Answer"/>, which is null on a rejection.
 /// </param>
 /// <param name="Repeated">True for the stored outcome of an earlier attempt with the same request id.</param>
 [StructLayout(LayoutKind.Auto)]
-public readonly record struct Outcome(Code Code, ulong Revision, Results Results = default, bool Repeated = false)
+public readonly record struct Outcome(Code Code, ulong Revision, MutationResults Results = default, bool Repeated = false)
 {
     /// <summary>True when the mutation succeeded.</summary>
     public bool IsOk => Code == Code.Ok;
 
     /// <summary>The <see cref="Results"/> of a successful mutation; null when the mutation was rejected or its outcome is unknown.</summary>
-    public Results? Answer => IsOk ? Results : null;
+    public MutationResults? Answer => IsOk ? Results : null;
 
     /// <summary>The results of a transaction's steps, or the step or condition that was rejected; null for other mutations.</summary>
     public TransactionOutcome? Transaction { get; init; }
@@ -43,7 +43,7 @@ public readonly record struct Outcome(Code Code, ulong Revision, Results Results
 /// </param>
 /// <remarks>Source: reference/retries.md.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct Results(
+public readonly record struct MutationResults(
     NodeId Node = default, NetworkId Network = default, Role Role = default, uint Number = 0, bool Flag = false)
 {
     // All commands share the five stored fields. The members below name what each command keeps in them.
@@ -76,5 +76,5 @@ public readonly record struct Results(
     internal bool KeyNotApplied => !Network.IsBackbone;
 
     /// <summary>Sets <see cref="KeyNotApplied"/>, which is stored as the id of the key's network.</summary>
-    internal Results WithKeyNotApplied(NetworkId network) => this with { Network = network };
+    internal MutationResults WithKeyNotApplied(NetworkId network) => this with { Network = network };
 }

@@ -8,7 +8,7 @@ namespace Membership;
 public sealed record TransactionOutcome
 {
     /// <summary>The results of the steps in order; empty when the transaction was rejected.</summary>
-    public ImmutableArray<Results> Steps { get; init; } = [];
+    public ImmutableArray<MutationResults> Steps { get; init; } = [];
 
     /// <summary>The index of the step that was rejected, from 0; null when no step was rejected.</summary>
     public int? FailedStep { get; init; }

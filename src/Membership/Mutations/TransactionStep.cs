@@ -59,18 +59,18 @@ public sealed record TransactionStep(Mutation Mutation)
 /// <summary>The results of the steps that a transaction has applied so far. Later steps take the ids of new nodes and networks from them.</summary>
 internal sealed class EarlierSteps(ImmutableArray<TransactionStep> steps) : IIdSubstitution
 {
-    private readonly ImmutableArray<Results>.Builder _results = ImmutableArray.CreateBuilder<Results>(steps.Length);
+    private readonly ImmutableArray<MutationResults>.Builder _results = ImmutableArray.CreateBuilder<MutationResults>(steps.Length);
     private ArrayBufferWriter<byte>? _fields;
     private bool _hasNewNodes;
     private int? _networkFrom;
 
-    public void Add(in Results results)
+    public void Add(in MutationResults results)
     {
         _hasNewNodes |= steps[_results.Count].Mutation.RegisteredKey is not null;
         _results.Add(results);
     }
 
-    public ImmutableArray<Results> TakeResults() => _results.MoveToImmutable();
+    public ImmutableArray<MutationResults> TakeResults() => _results.MoveToImmutable();
 
     /// <summary>Returns the mutation of a step with its real ids. The fields are encoded and decoded again, so no mutation needs code for this.</summary>
     public Mutation Resolve(TransactionStep step)

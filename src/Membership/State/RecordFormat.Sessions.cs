@@ -131,7 +131,7 @@ internal static partial class RecordFormat
         return signatures.DrainToImmutable();
     }
 
-    private static void Write(ref FieldWriter w, in Results results)
+    private static void Write(ref FieldWriter w, in MutationResults results)
     {
         w.Write(results.Node);
         w.Write(results.Network);
@@ -140,7 +140,7 @@ internal static partial class RecordFormat
         w.Write(results.Flag);
     }
 
-    private static Results ReadResults(ref FieldReader r) =>
+    private static MutationResults ReadResults(ref FieldReader r) =>
         new(r.ReadNodeId(), r.ReadNetworkId(), FieldFormats.ReadRoleOrNone(ref r), r.ReadUInt32(), r.ReadBoolean());
 
     private static void Write(ref FieldWriter w, TransactionOutcome transaction)
@@ -160,7 +160,7 @@ internal static partial class RecordFormat
     {
         r.ReadArrayHeaderOf(3);
         var (step, condition) = (r.ReadIndex(), r.ReadIndex());
-        var steps = ImmutableArray.CreateBuilder<Results>();
+        var steps = ImmutableArray.CreateBuilder<MutationResults>();
         for (var count = r.ReadArrayHeader(ushort.MaxValue); count > 0; count--)
         {
             r.ReadArrayHeaderOf(5);

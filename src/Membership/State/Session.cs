@@ -90,7 +90,7 @@ internal readonly record struct UsedSignature(ulong Id, uint Second, uint Attemp
 internal readonly record struct SessionIndexEntry(ExpiryKey Key, UInt128 Hash);
 
 /// <summary>An outcome that is kept for retries, with the fingerprint of its request.</summary>
-internal readonly record struct StoredOutcome(Fingerprint Content, ulong Revision, Code Code, Results Results)
+internal readonly record struct StoredOutcome(Fingerprint Content, ulong Revision, Code Code, MutationResults Results)
 {
     /// <summary>The hash of the outcome's record. It is subtracted from the digest when the outcome is removed.</summary>
     public UInt128 Hash { get; init; }
@@ -122,7 +122,7 @@ internal readonly record struct KeyedOutcome(StoredOutcome Outcome, long LastUse
 /// <param name="Id">The id of the request.</param>
 /// <param name="Content">The fingerprint of the request.</param>
 /// <param name="Revision">The revision of the outcome.</param>
-/// <param name="Number">The <see cref="Results.Number"/> of the outcome, which is the node's expiry.</param>
+/// <param name="Number">The <see cref="MutationResults.Number"/> of the outcome, which is the node's expiry.</param>
 internal readonly record struct LatestRenewal(RequestId Id, Fingerprint Content, ulong Revision, uint Number)
 {
     /// <summary>The lowest sequence that the renewals of the client have not settled.</summary>

@@ -88,7 +88,7 @@ public sealed class DamagedReplicaTests(ITestOutputHelper output) : IDisposable
         }
 
         await using var group = new ReplicaGroup(output, 1, clusterId: "new");
-        await Restore.IntoAsync(backup, group.FolderOf("r1"), new("new", "r1", [.. group.Addresses], null));
+        await Restore.IntoAsync(backup, group.FolderOf("r1"), new("new", "r1", [.. group.Addresses], null), new());
         var refused = await DamageAllAsync(group, "r1", [FileDamage.Deletion], async started =>
         {
             Assert.True((await started.RegisterAsync()).IsOk);

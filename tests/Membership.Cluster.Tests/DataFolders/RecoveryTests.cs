@@ -78,7 +78,7 @@ public sealed class RecoveryTests(ITestOutputHelper output)
         foreach (var other in group.Addresses.Skip(1))
         {
             group.Wipe(other.Id);
-            await Restore.IntoAsync(Backup.Read(founded.Snapshot), group.FolderOf(other.Id), founded.Cluster with { ReplicaId = other.Id });
+            await Restore.IntoAsync(Backup.Read(founded.Snapshot), group.FolderOf(other.Id), founded.Cluster with { ReplicaId = other.Id }, new());
         }
 
         group.Configure = options => options.ClusterId = "new";

@@ -140,7 +140,7 @@ public sealed class OneReplicaTests(ITestOutputHelper output)
     private static async Task AssertIsUnavailableAsync(MembershipReplica replica)
     {
         var change = await replica.RegisterAsync();
-        Assert.Equal((Code.Unavailable, (Results?)null), (change.Code, change.Answer));
+        Assert.Equal((Code.Unavailable, (MutationResults?)null), (change.Code, change.Answer));
         Assert.Equal(new(Code.Unavailable, null), await replica.TryReadAsync());
         Assert.Equal(new(Code.Unavailable, null), await replica.TryReadAsync(0, (state, _) => new QueryResult<string>(Code.Ok, $"{state.Revision}")));
         await Assert.ThrowsAsync<ReplicaUnavailableException>(() => replica.ReadAsync());

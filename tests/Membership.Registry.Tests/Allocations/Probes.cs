@@ -133,7 +133,7 @@ internal sealed class Probes(Fleet fleet)
             }
 
             var secret = fleet.Host.Secret;
-            var mutation = command.Complete(new StateInputs(() => new(before), secret, new(secret, "request")));
+            var mutation = Wire.Complete(command, new StateInputs(() => new(before), secret, new(secret, "request")));
             if (variant == Variant.RolledBack)
             {
                 if (!command.Definition.IsStep) continue;

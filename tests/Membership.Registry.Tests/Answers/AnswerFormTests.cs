@@ -70,8 +70,7 @@ public sealed class AnswerFormTests
     public void A_list_too_large_for_a_frame_is_an_error_but_its_pages_are_not()
     {
         using var world = new World(bytesMax: 1024).WithNodes(20);
-        string List(int? limit) => world.Ask("{\"type\":\"list_nodes\",\"network_id\":0}", (w, request, viewer) =>
-            w.WriteMembers(request, viewer.Revision, default, viewer.ListNodes(default, limit).Answer!));
+        string List(int? limit) => world.Ask($$"""{"type":"list_nodes","network_id":0{{(limit is null ? "" : $",\"limit\":{limit}")}}}""");
         Assert.Equal("{\"type\":\"error\",\"error\":\"answer too long: use limit and after\",\"code\":\"answer_too_large\"}", List(null));
         Assert.Contains("\"next\":5", List(5), StringComparison.Ordinal);
         Assert.Contains("answer_too_large", List(20), StringComparison.Ordinal);

@@ -29,22 +29,18 @@ public sealed class QueryAnswerTests : IDisposable
         const string Ops = "{\"id\":1,\"name\":\"ops\",\"join_rule\":\"invite\",\"enterprise\":true,\"created\":1763900030,\"members\":1";
         const string Shown = "\"max_members\":9,\"description\":\"é\",\"managed\":true,\"rules\":{\"links\":1,\"cycle\":\"1m\",\"prune\":0,\"fill\":0},\"has_expr_policy\":true}";
         const string Request = "{\"type\":\"list_networks\"}";
-        static void Write(AnswerWriter w, Request request, Viewer viewer) => w.WriteNetworks(request, viewer.Revision, viewer.ListNetworks());
 
         Assert.Equal(
             $"{{\"type\":\"list_networks_ok\",\"revision\":9,\"networks\":[{Backbone},\"members\":3}},{Ops},{Shown}]}}",
-            _world.Ask(Request, Write));
-        Assert.Equal($"{{\"type\":\"list_networks_ok\",\"revision\":9,\"networks\":[{Backbone}}},{Ops},{Shown}]}}", _world.Ask(Request, Write, node: 1));
-        Assert.Equal($"{{\"type\":\"list_networks_ok\",\"revision\":9,\"networks\":[{Backbone}}}]}}", _world.Ask(Request, Write, node: 3));
+            _world.Ask(Request));
+        Assert.Equal($"{{\"type\":\"list_networks_ok\",\"revision\":9,\"networks\":[{Backbone}}},{Ops},{Shown}]}}", _world.Ask(Request, node: 1));
+        Assert.Equal($"{{\"type\":\"list_networks_ok\",\"revision\":9,\"networks\":[{Backbone}}}]}}", _world.Ask(Request, node: 3));
         Assert.Equal(
             $"{{\"type\":\"list_networks_ok\",\"revision\":9,\"networks\":[{Backbone}}}],\"next\":0}}",
-            _world.Ask(Request, (w, request, viewer) => w.WriteNetworks(request, viewer.Revision, viewer.ListNetworks(limit: 1)), node: 1));
+            _world.Ask("""{"type":"list_networks","limit":1}""", node: 1));
         Assert.Equal(
             $"{{\"type\":\"get_network_ok\",\"revision\":9,\"network_id\":1,{Ops[1..]},{Shown}",
-            _world.Ask(
-                "{\"type\":\"get_network\",\"network_id\":1}",
-                (w, request, viewer) => w.WriteNetwork(request, viewer.Revision, viewer.GetNetwork(new(1)).Answer!),
-                node: 1));
+            _world.Ask("{\"type\":\"get_network\",\"network_id\":1}", node: 1));
     }
 
     [Fact]
@@ -54,11 +50,10 @@ public sealed class QueryAnswerTests : IDisposable
         Assert.Equal(
             "{\"type\":\"list_nodes_ok\",\"revision\":9,\"network_id\":1,\"nodes\":[{\"node_id\":1,\"address\":\"1:0001.0000.0001\","
                 + "\"role\":\"owner\",\"member_tags\":[\"a\",\"b\"],\"task_exec\":false,\"joined_at\":1763900030}]}",
-            _world.Ask(Request, (w, request, viewer) => w.WriteMembers(request, viewer.Revision, new(1), viewer.ListNodes(new(1)).Answer!)));
+            _world.Ask(Request));
         Assert.Equal(
             "{\"type\":\"list_nodes_ok\",\"revision\":9,\"network_id\":0,\"nodes\":[{\"node_id\":1,\"address\":\"0:0000.0000.0001\",\"task_exec\":false,\"joined_at\":1763900000}],\"next\":1}",
-            _world.Ask(Request.Replace(":1}", ":0}"), (w, request, viewer) =>
-                w.WriteMembers(request, viewer.Revision, default, viewer.ListNodes(default, limit: 1).Answer!)));
+            _world.Ask("""{"type":"list_nodes","network_id":0,"limit":1}"""));
     }
 
     [Fact]
@@ -66,14 +61,7 @@ public sealed class QueryAnswerTests : IDisposable
     {
         _world.Change("""{"type":"set_join_rule","network_id":1,"join_rule":"open"}""");
         _world.Change("""{"type":"join_network","node_id":3,"network_id":1}""");
-        string Page(string after)
-        {
-            return _world.Ask($$"""{"type":"list_nodes","network_id":1,"limit":1{{after}}}""", (w, request, viewer) =>
-            {
-                var query = (ListNodes)request.Command;
-                w.WriteMembers(request, viewer.Revision, query.Id, viewer.ListNodes(query.Id, query.Limit, query.After).Answer!);
-            });
-        }
+        string Page(string after) => _world.Ask($$"""{"type":"list_nodes","network_id":1,"limit":1{{after}}}""");
 
         var first = Page("");
         Assert.EndsWith(",\"next\":\"4\"}", first, StringComparison.Ordinal);
@@ -87,21 +75,17 @@ public sealed class QueryAnswerTests : IDisposable
     {
         Assert.Equal(
             "{\"type\":\"get_member_role_ok\",\"revision\":9,\"network_id\":1,\"target_node_id\":1,\"role\":\"owner\"}",
-            _world.Ask("{\"type\":\"get_member_role\",\"network_id\":1,\"target_node_id\":1}", (w, request, viewer) =>
-                w.WriteRole(request, viewer.Revision, viewer.GetMemberRole(new(1), new(1)).Answer!)));
+            _world.Ask("{\"type\":\"get_member_role\",\"network_id\":1,\"target_node_id\":1}"));
         Assert.Equal(
             "{\"type\":\"get_network_policy_ok\",\"revision\":9,\"network_id\":1,\"max_members\":9,\"allowed_ports\":[80],\"description\":\"é\"}",
-            _world.Ask("{\"type\":\"get_network_policy\",\"network_id\":1}", (w, request, viewer) =>
-                w.WritePolicy(request, viewer.Revision, new(1), viewer.GetNetworkPolicy(new(1)).Answer!)));
+            _world.Ask("{\"type\":\"get_network_policy\",\"network_id\":1}"));
         Assert.Equal(
             $"{{\"type\":\"get_expr_policy_ok\",\"revision\":9,\"network_id\":1,\"expr_policy\":{Policy}}}",
-            _world.Ask("{\"type\":\"get_expr_policy\",\"network_id\":1}", (w, request, viewer) =>
-                w.WriteExprPolicy(request, viewer.Revision, new(1), viewer.GetExprPolicy(new(1)).Answer!)));
+            _world.Ask("{\"type\":\"get_expr_policy\",\"network_id\":1}"));
         _world.Change("""{"type":"set_expr_policy","network_id":1,"expr_policy":""}""");
         Assert.Equal(
             "{\"type\":\"get_expr_policy_ok\",\"revision\":10,\"network_id\":1}",
-            _world.Ask("{\"type\":\"get_expr_policy\",\"network_id\":1}", (w, request, viewer) =>
-                w.WriteExprPolicy(request, viewer.Revision, new(1), viewer.GetExprPolicy(new(1)).Answer!)));
+            _world.Ask("{\"type\":\"get_expr_policy\",\"network_id\":1}"));
     }
 
     [Fact]
@@ -110,21 +94,20 @@ public sealed class QueryAnswerTests : IDisposable
         const string Request = "{\"type\":\"get_member_tags\",\"network_id\":1}";
         Assert.Equal(
             "{\"type\":\"get_member_tags_ok\",\"revision\":9,\"network_id\":1,\"target_node_id\":3,\"tags\":[]}",
-            _world.Ask(Request, (w, request, viewer) => w.WriteTags(request, viewer.Revision, new(1), viewer.GetMemberTags(new(1), new(3)).Answer!)));
+            _world.Ask("""{"type":"get_member_tags","network_id":1,"target_node_id":3}"""));
         Assert.Equal(
             "{\"type\":\"get_member_tags_ok\",\"revision\":9,\"network_id\":1,\"members\":{\"1\":[\"a\",\"b\"]}}",
-            _world.Ask(Request, (w, request, viewer) => w.WriteAllTags(request, viewer.Revision, new(1), viewer.GetAllMemberTags(new(1)).Answer!)));
+            _world.Ask(Request));
     }
 
     [Fact]
     public void Only_some_callers_see_the_external_id_of_a_node()
     {
         _world.Change("""{"type":"set_external_id","node_id":1,"external_id":"x"}""");
-        static void Write(AnswerWriter w, Request request, Viewer viewer) => w.WriteNode(request, viewer.Revision, viewer.GetNode(new(1)).Answer!);
         var told = $"{{\"type\":\"get_node_ok\",\"revision\":10,\"node_id\":1,\"public_key\":\"{World.KeyOf(1)}\",\"key_version\":1,\"task_exec\":false,\"registered_at\":1763900000,\"networks\":";
         const string Request = "{\"type\":\"get_node\",\"node_id\":1}";
-        Assert.Equal(told + "[1],\"external_id\":\"x\"}", _world.Ask(Request, Write, node: 1));
-        Assert.Equal(told + "[]}", _world.Ask(Request, Write, node: 3));
+        Assert.Equal(told + "[1],\"external_id\":\"x\"}", _world.Ask(Request, node: 1));
+        Assert.Equal(told + "[]}", _world.Ask(Request, node: 3));
     }
 
     [Fact]
@@ -132,16 +115,13 @@ public sealed class QueryAnswerTests : IDisposable
     {
         Assert.Equal(
             "{\"type\":\"poll_invites_ok\",\"revision\":9,\"invites\":[{\"network_id\":1,\"inviter_id\":1,\"timestamp\":1763900080}]}",
-            _world.Ask("{\"type\":\"poll_invites\",\"node_id\":2}", (w, request, viewer) =>
-                w.WriteInbox(request, viewer.Revision, viewer.PollInvites(new(2)).Answer!)));
+            _world.Ask("{\"type\":\"poll_invites\",\"node_id\":2}"));
         Assert.Equal(
             "{\"type\":\"list_invites_ok\",\"revision\":9,\"network_id\":1,\"invites\":[{\"target_node_id\":2,\"inviter_id\":1,\"timestamp\":1763900080}]}",
-            _world.Ask("{\"type\":\"list_invites\",\"network_id\":1}", (w, request, viewer) =>
-                w.WriteInvites(request, viewer.Revision, new(1), viewer.ListInvites(new(1)).Answer!)));
+            _world.Ask("{\"type\":\"list_invites\",\"network_id\":1}"));
         Assert.Equal(
             "{\"type\":\"get_rbac_preassignments_ok\",\"revision\":9,\"network_id\":1,\"roles\":[{\"external_id\":\"a\",\"role\":\"admin\"}],\"next\":\"a\"}",
-            _world.Ask("{\"type\":\"get_rbac_preassignments\",\"network_id\":1}", (w, request, viewer) =>
-                w.WritePreAssignments(request, viewer.Revision, new(1), viewer.GetRbacPreassignments(new(1), limit: 1).Answer!)));
+            _world.Ask("{\"type\":\"get_rbac_preassignments\",\"network_id\":1,\"limit\":1}"));
     }
 
     [Fact]
@@ -159,8 +139,7 @@ public sealed class QueryAnswerTests : IDisposable
             _world.Ask("{\"type\":\"watch\",\"from_revision\":1,\"max\":1,\"wait_ms\":0}", (w, request, viewer) =>
                 w.WriteEvents(request, viewer.Revision, new([], 11, OldestRevision: 7))));
 
-        var audit = _world.Ask("{\"type\":\"get_audit\"}", (w, request, viewer) =>
-            w.WriteAudit(request, viewer.Revision, viewer.GetAudit(new AuditFilter { FromRevision = 10 }).Answer!));
+        var audit = _world.Ask("""{"type":"get_audit","from_revision":10}""");
         Assert.Matches(
             "^{\"type\":\"get_audit_ok\",\"revision\":10,\"records\":\\[{\"number\":10," + System.Text.RegularExpressions.Regex.Escape(Happening)
             + ",\"previous_hash\":\"[0-9a-f]{64}\",\"hash\":\"[0-9a-f]{64}\"}\\],\"oldest\":1}$", audit);
@@ -214,6 +193,6 @@ public sealed class QueryAnswerTests : IDisposable
                 w.WriteSnapshotPiece(request, viewer.Revision, new(12, 100, "ab", 7, new byte[] { 1, 2, 3 }, HasMore: true))));
         Assert.Equal(
             "{\"type\":\"cluster_remove_ok\",\"revision\":9}",
-            _world.Ask("{\"type\":\"cluster_remove\",\"replica\":\"c\"}", (w, request, viewer) => w.WriteDone(request, viewer.Revision)));
+            _world.Ask("{\"type\":\"cluster_remove\",\"replica\":\"c\"}"));
     }
 }

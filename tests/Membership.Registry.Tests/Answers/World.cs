@@ -2,11 +2,13 @@ using System.Buffers;
 using System.Text;
 using Membership.Events;
 using Membership.Protocol.Answers;
+using Membership.Protocol.Commands;
 using Membership.Protocol.Frames;
 using Membership.Protocol.Requests;
 using Membership.Protocol.Signing;
 using Membership.Protocol.Tokens;
 using Membership.Queries;
+using Membership.Registry.Handling;
 using Membership.State;
 
 namespace Membership.Registry.Tests.Answers;
@@ -54,7 +56,7 @@ internal sealed class World : IDisposable
     public Outcome Apply(string json, Actor actor, bool stock = false)
     {
         var command = (MutationCommand)Wire.Read(json, stock).Command;
-        var mutation = command.Complete(new ProposalInputs("alpha", _secret, _ => null));
+        var mutation = Wire.Complete(command, new StateInputs(() => new(Present), _secret));
         var proposal = new Proposal(new(1, ++_sequence), default, actor, mutation);
         var entry = new ArrayBufferWriter<byte>();
         EntryFormat.Write(entry, Start + 10_000 * _index, [proposal.Encode()]);
@@ -70,7 +72,11 @@ internal sealed class World : IDisposable
         return Text;
     }
 
-    /// <summary>Returns the answer to a query. The caller is an admin unless a node is given.</summary>
+    /// <summary>Returns the answer to a query of the state. The caller is an admin unless a node is given.</summary>
+    public string Ask(string json, uint node = 0) =>
+        Ask(json, static (writer, request, viewer) => ((QueryDefinition)request.Definition).WriteAnswer(writer, request, viewer), node);
+
+    /// <summary>Returns the answer to a query that the state alone cannot serve.</summary>
     public string Ask(string json, Action<AnswerWriter, Request, Viewer> write, uint node = 0)
     {
         write(_writer, Wire.Read(json), new Viewer(Present, ActorOf(node)));

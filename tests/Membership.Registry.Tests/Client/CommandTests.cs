@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Membership.Audit;
 using Membership.Client;
 using Membership.Protocol.Answers;
+using Membership.Protocol.Commands;
 using Membership.Protocol.Requests;
 using Membership.Protocol.Signing;
 using Membership.Queries;
@@ -194,19 +195,19 @@ public sealed class CommandTests
         switch (request.Command)
         {
             case GetNetwork:
-                answer.WriteNetwork(request, 1, new(Clients.Ops, "ops", JoinRule.Invite, true, 1999, 3, new(9, [], "d"), Rules, true));
+                NetworkCommands.GetNetwork.Write(answer, request, 1, new(new(Clients.Ops, "ops", JoinRule.Invite, true, 1999, 3, new(9, [], "d"), Rules, true)));
                 break;
             case GetNetworkPolicy:
-                answer.WritePolicy(request, 1, Clients.Ops, new(9, [22, 443], "d"));
+                NetworkCommands.GetNetworkPolicy.Write(answer, request, 1, new(new(9, [22, 443], "d")), Clients.Ops);
                 break;
             case GetNode:
-                answer.WriteNode(request, 1, new(Bob, Clients.Key.PublicKey, 2, true, 1000, [Clients.Ops], "x"));
+                NodeCommands.GetNode.Write(answer, request, 1, new(new(Bob, Clients.Key.PublicKey, 2, true, 1000, [Clients.Ops], "x")));
                 break;
             case GetStatus:
                 answer.WriteStatus(request, Status);
                 break;
             case GetAudit:
-                answer.WriteAudit(request, 1, new([Record()], null, 2));
+                HistoryCommands.GetAudit.Write(answer, request, 1, new(new([Record()], null, 2)));
                 break;
         }
 

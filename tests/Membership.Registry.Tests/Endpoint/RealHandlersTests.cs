@@ -62,7 +62,7 @@ public sealed class RealHandlersTests(SharedReplica shared)
         var known = Fields("register", ("public_key", key.PublicKey.ToString()));
         var signed = known.DeepClone();
         signed["signature"] = key.SignText(SignedText.Register("", key.PublicKey.ToString()));
-        await using var server = new RegistryServer(shared.Host.Client(RegistryOptions.PilotCompatible()).Handlers, new() { EndPoint = TestServer.Loopback });
+        await using var server = new RegistryServer(shared.Host.Client(StockOptions.Create()).Handlers, new() { EndPoint = TestServer.Loopback });
         await server.StartAsync();
         using var socket = await RawClient.ConnectAsync(server.EndPoint);
         await socket.SendTogetherAsync(signed.ToJsonString(), known.ToJsonString());

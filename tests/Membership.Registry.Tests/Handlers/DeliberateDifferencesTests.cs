@@ -11,7 +11,7 @@ public sealed class DeliberateDifferencesTests(SharedReplica shared)
     private static readonly string[] RepeatedTags = ["b", "a", "b"];
 
     private readonly RegistryClient _client = shared.Host.Client();
-    private readonly RegistryClient _stock = shared.Host.Client(RegistryOptions.PilotCompatible());
+    private readonly RegistryClient _stock = shared.Host.Client(StockOptions.Create());
 
     [Difference("Role checks of releases before August 2026 trust a `node_id` that nobody signed. "
         + "Later releases require a signature, but the signed string has no timestamp")]

@@ -14,7 +14,7 @@ public sealed class LegacyTests(SharedReplica shared)
 
     private readonly RegistryClient _off = shared.Host.Client();
     private readonly RegistryClient _on = shared.Host.Client(new() { LegacySignatures = true });
-    private readonly RegistryClient _pilot = shared.Host.Client(RegistryOptions.PilotCompatible());
+    private readonly RegistryClient _pilot = shared.Host.Client(StockOptions.Create());
 
     [Fact]
     public async Task Legacy_signatures_are_valid_only_with_the_option()

@@ -13,7 +13,7 @@ public sealed class RegistrationTests(SharedReplica shared)
     private readonly ReplicaHost _host = shared.Host;
     private readonly RegistryClient _admins = shared.Host.Client();
     private readonly RegistryClient _proofs = shared.Host.Client(new() { Registration = RegistrationMode.Proof });
-    private readonly RegistryClient _stock = shared.Host.Client(RegistryOptions.PilotCompatible());
+    private readonly RegistryClient _stock = shared.Host.Client(StockOptions.Create());
 
     [Fact]
     public async Task By_default_only_admins_register_nodes()
@@ -125,7 +125,7 @@ public sealed class RegistrationTests(SharedReplica shared)
     [Fact]
     public async Task Stock_clients_of_registered_nodes_need_no_open_registration()
     {
-        var options = RegistryOptions.PilotCompatible();
+        var options = StockOptions.Create();
         options.Registration = RegistrationMode.Admin;
         var closed = _host.Client(options);
         var node = await _admins.RegisterAsync();

@@ -12,7 +12,7 @@ public sealed class RepairedBehaviourTests(SharedReplica shared)
     private static readonly string[] Tag = ["a"];
 
     private readonly RegistryClient _client = shared.Host.Client();
-    private readonly RegistryClient _stock = shared.Host.Client(RegistryOptions.PilotCompatible());
+    private readonly RegistryClient _stock = shared.Host.Client(StockOptions.Create());
 
     [Difference("Most changes of the last 5 s are lost in a crash, and standbys lack rules and expression policies")]
     [FactNeeding(Needs.Unix)]

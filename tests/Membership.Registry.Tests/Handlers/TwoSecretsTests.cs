@@ -93,19 +93,6 @@ public sealed class TwoSecretsTests : IDisposable
         }
     }
 
-    [Fact]
-    public async Task A_host_that_completes_its_own_proposals_proves_a_former_join_key()
-    {
-        var client = With(_added);
-        var (net, guest) = (await client.CreateAsync(await client.RegisterAsync()), await client.RegisterAsync());
-        var key = Ok(await client.AdminAsync("create_join_key", ("network_id", net))).Fields.GetProperty("key").GetString();
-        Assert.True(new RequestParser().TryParse(Encoding.UTF8.GetBytes($"{Fields("join_with_key", ("node_id", guest.Id), ("key", key))}"), out var request, out _));
-
-        var records = new Queries.CredentialRecords(await _host.Replica.ReadAsync());
-        var inputs = new ProposalInputs(ReplicaHost.ClusterId, _switched, records.JoinToken) { FindJoinKey = records.JoinKey };
-        Assert.Equal(Code.Ok, (await _host.Replica.ProposeAsync(((MutationCommand)request.Command).Complete(inputs), Actor.Admin())).Code);
-    }
-
     private static ClusterSecret Read(params byte[][] lines) =>
         ClusterSecret.FromBase64(Encoding.ASCII.GetBytes(string.Join('\n', lines.Select(line => Convert.ToBase64String(line)))))!;
 

@@ -34,7 +34,7 @@ public sealed class AuthenticatorFuzzTests : IDisposable
     private readonly Random _random = new(Seed.Value);
     private readonly RequestParser _parser = new(takesStockWords: true);
     private readonly SignedThings _things = new();
-    private readonly RegistryOptions _stock = RegistryOptions.PilotCompatible();
+    private readonly RegistryOptions _stock = StockOptions.Create();
     private readonly RegistryOptions _strict = new();
     private readonly Dictionary<string, int> _seen = [];
 

@@ -149,7 +149,7 @@ public sealed class HostileRequestTests(ITestOutputHelper output) : IDisposable
             // The check of the curve is omitted, because it takes longer than everything else. Only a registry generates join keys.
             var mutation = command.Mutation is RegisterNode or RotateNodeKey ? command.Mutation
                 : command.CreatesJoinKey ? command.ReplaceTokens(new StateInputs(() => new(Founded), _secret, new(_secret, request: null)))
-                : command.Complete(new ProposalInputs("alpha", _secret, _ => null));
+                : Wire.Complete(command, new StateInputs(() => new(Founded), _secret));
             var proposal = new Proposal(request.RequestId ?? new(1, 1), default, Actor.Admin(), mutation)
             {
                 Settled = request.Settled,

@@ -27,7 +27,7 @@ public sealed class MembershipJsonConverterTests
             new Outcome(Code.NameTaken, 3, default, Repeated: true));
         AssertJson(
             """{"node":7,"network":1,"role":"owner","number":4,"flag":true}""",
-            new Results(new(7), new(1), Role.Owner, 4, Flag: true));
+            new MutationResults(new(7), new(1), Role.Owner, 4, Flag: true));
     }
 
     [Fact]
@@ -85,10 +85,10 @@ public sealed class MembershipJsonConverterTests
     public void Names_follow_the_naming_policy()
     {
         var options = new JsonSerializerOptions { PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseUpper, Converters = { new MembershipJsonConverter() } };
-        var json = JsonSerializer.Serialize(new Results(new(7)), options);
+        var json = JsonSerializer.Serialize(new MutationResults(new(7)), options);
         Assert.Equal("""{"NODE":7}""", json);
-        Assert.Equal(new(new(7)), JsonSerializer.Deserialize<Results>(json, options));
-        Assert.Equal(default, JsonSerializer.Deserialize<Results>("""{"Node":7,"more":[{}]}""", options));
+        Assert.Equal(new(new(7)), JsonSerializer.Deserialize<MutationResults>(json, options));
+        Assert.Equal(default, JsonSerializer.Deserialize<MutationResults>("""{"Node":7,"more":[{}]}""", options));
     }
 
     [Theory]
@@ -141,5 +141,5 @@ public sealed class MembershipJsonConverterTests
         Assert.Equal(json, JsonSerializer.Serialize(JsonSerializer.Deserialize<T>(written, Web), Web).Replace("\\u002B", "+", StringComparison.Ordinal));
     }
 
-    private sealed record Everything(NodeId Id, NetworkId Network, PublicKey Key, Role Role, Results Results, RuleSet? Rules);
+    private sealed record Everything(NodeId Id, NetworkId Network, PublicKey Key, Role Role, MutationResults Results, RuleSet? Rules);
 }

@@ -85,7 +85,7 @@ internal sealed class MachineWorld : IAsyncDisposable
     {
         _group = new(null, 1, clusterId: cluster) { PeerKey = null };
         _group.Clocks[Id] = Clock;
-        if (backup is not null) await Restore.IntoAsync(backup, _group.FolderOf(Id), new(cluster, Id, _group.Addresses, null));
+        if (backup is not null) await Restore.IntoAsync(backup, _group.FolderOf(Id), new(cluster, Id, _group.Addresses, null), new());
         var replica = await _group.StartAsync(Id, bootstrap: backup is null);
         Service = await SignedService.StartAsync(
             services =>

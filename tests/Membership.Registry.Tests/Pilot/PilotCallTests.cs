@@ -16,7 +16,7 @@ public sealed class PilotCallTests
     public async Task Each_answer_is_the_same_or_differs_as_specified()
     {
         await using var host = await ReplicaHost.StartAsync();
-        var handlers = host.Client(RegistryOptions.PilotCompatible(), AdminToken).Handlers;
+        var handlers = host.Client(StockOptions.Create(), AdminToken).Handlers;
         await using var server = new RegistryServer(handlers, new WireOptions { EndPoint = TestServer.Loopback });
         await server.StartAsync();
         using var client = await RawClient.ConnectAsync(server.EndPoint);

@@ -1,6 +1,7 @@
 using Membership.Protocol.Requests;
 using Membership.Protocol.Signing;
-using Membership.Protocol.Tokens;
+using Membership.Registry.Handling;
+using Membership.Registry.Tests.Answers;
 
 namespace Membership.Registry.Tests.Requests;
 
@@ -10,14 +11,11 @@ public sealed class MutationRequestTests : IDisposable
     private static readonly NodeId Alice = new(1001);
     private static readonly NodeId Bob = new(1002);
 
-    private readonly ClusterSecret _secret = new(new byte[32]);
-    private readonly VersionedVerifier _sesame;
+    private readonly World _world = new World().WithNodes(1);
 
-    public MutationRequestTests() => _sesame = new(17, _secret.MakeVerifier("sesame"));
+    private StateInputs Inputs => new(() => new(_world.Present), _world.Secret);
 
-    private ProposalInputs Inputs => new("alpha", _secret, network => network == Ops ? _sesame : null);
-
-    public void Dispose() => _secret.Dispose();
+    public void Dispose() => _world.Dispose();
 
     [Fact]
     public void Mutations_without_tokens_are_complete()
@@ -91,17 +89,17 @@ public sealed class MutationRequestTests : IDisposable
         const string Json = """{"type":"create_network","node_id":1001,"name":"ops","join_rule":"token","token":"sesame","network_admin_token":"hush"}""";
         Assert.Equal((null, null), (Wire.Mutation<CreateNetwork>(Json).JoinToken, Wire.Mutation<CreateNetwork>(Json).AdminToken));
         var (first, second) = (Wire.Complete<CreateNetwork>(Json, Inputs), Wire.Complete<CreateNetwork>(Json, Inputs));
-        Assert.True(_secret.Verify(first.JoinToken!.Value, "sesame"));
-        Assert.True(_secret.Verify(first.AdminToken!.Value, "hush"));
+        Assert.True(_world.Secret.Verify(first.JoinToken!.Value, "sesame"));
+        Assert.True(_world.Secret.Verify(first.AdminToken!.Value, "hush"));
         Assert.NotEqual(first.JoinToken.Value.Salt, second.JoinToken!.Value.Salt);
 
         var rule = Wire.Complete<SetJoinRule>("""{"type":"set_join_rule","network_id":3,"join_rule":"token","token":"sesame"}""", Inputs);
-        Assert.True(_secret.Verify(rule.Token!.Value, "sesame"));
+        Assert.True(_world.Secret.Verify(rule.Token!.Value, "sesame"));
         Assert.Null(Wire.Complete<SetJoinRule>("""{"type":"set_join_rule","network_id":3,"join_rule":"invite","token":"sesame"}""", Inputs).Token);
         Assert.Null(Wire.Complete<SetJoinRule>("""{"type":"set_join_rule","network_id":3,"join_rule":"token","token":""}""", Inputs).Token);
 
         var admin = Wire.Complete<SetNetworkAdminToken>("""{"type":"set_network_admin_token","network_id":3,"network_admin_token":"hush"}""", Inputs);
-        Assert.True(_secret.Verify(admin.Token!.Value, "hush"));
+        Assert.True(_world.Secret.Verify(admin.Token!.Value, "hush"));
         Assert.Null(Wire.Complete<SetNetworkAdminToken>("""{"type":"set_network_admin_token","network_id":3,"network_admin_token":""}""", Inputs).Token);
     }
 
@@ -119,9 +117,13 @@ public sealed class MutationRequestTests : IDisposable
     [Fact]
     public void A_join_token_becomes_a_proof()
     {
+        foreach (var name in new[] { "one", "two", "ops" })
+            _world.Change($$"""{"type":"create_network","node_id":1,"name":"{{name}}","join_rule":"token","token":"sesame"}""");
+        var sesame = new Queries.CredentialRecords(_world.Present).JoinToken(Ops)!.Value;
+
         JoinNetwork Join(string fields) => Wire.Complete<JoinNetwork>($$"""{"type":"join_network","node_id":1001{{fields}}}""", Inputs);
-        Assert.Equal(new TokenProof(17, _sesame.Verifier.Mac), Join(",\"network_id\":3,\"token\":\"sesame\"").Proof);
-        Assert.NotEqual(_sesame.Verifier.Mac, Join(",\"network_id\":3,\"token\":\"Sesame\"").Proof!.Mac);
+        Assert.Equal(new TokenProof(sesame.Version, sesame.Verifier.Mac), Join(",\"network_id\":3,\"token\":\"sesame\"").Proof);
+        Assert.NotEqual(sesame.Verifier.Mac, Join(",\"network_id\":3,\"token\":\"Sesame\"").Proof!.Mac);
         Assert.Null(Join(",\"network_id\":3,\"token\":\"\"").Proof);
         Assert.Null(Join(",\"network_id\":3").Proof);
         Assert.Null(Join(",\"network_id\":4,\"token\":\"sesame\"").Proof);

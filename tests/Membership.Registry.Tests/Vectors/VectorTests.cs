@@ -141,7 +141,7 @@ public sealed class VectorTests
         }
     }
 
-    private static ProposalInputs InputsOf(string cluster) => new(cluster, new(new byte[32]), _ => null);
+    private static Handling.StateInputs InputsOf(string cluster) => new(() => new(State.MembershipState.Founded(cluster)), new(new byte[32]));
 
     // Returns the request for which a client signs this legacy text.
     private static string RequestFor(string challenge)

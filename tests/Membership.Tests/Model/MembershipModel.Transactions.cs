@@ -41,7 +41,7 @@ internal sealed partial class MembershipModel
             if (Check(condition) is not Code.Ok and var code) return Rejected(code, new() { FailedCondition = i });
         }
 
-        var (restore, results) = (Save(), new List<Results>());
+        var (restore, results) = (Save(), new List<MutationResults>());
         foreach (var (i, step) in m.Steps.Index())
         {
             if (i > 0) Revision++;
@@ -80,7 +80,7 @@ internal sealed partial class MembershipModel
     }
 
     /// <summary>Returns the mutation of a step with the ids that earlier steps have returned.</summary>
-    private Mutation Linked(RunTransaction m, TransactionStep step, List<Results> earlier) => MutationIds.Replace(
+    private Mutation Linked(RunTransaction m, TransactionStep step, List<MutationResults> earlier) => MutationIds.Replace(
         step.Mutation,
         network =>
         {

@@ -11,8 +11,8 @@ internal sealed partial class MembershipModel(Limits limits)
     private Actor _actor;
     private bool _isAudited;
     private string _actorRole = "";
-    private Results _results;
-    private Results _refusal;
+    private MutationResults _results;
+    private MutationResults _refusal;
     private readonly List<string> _ownEvents = [];
     private readonly List<(ushort Network, uint Target, string Event)> _inviteEvents = [];
     private readonly List<(ushort Network, string Event)> _successionEvents = [];

@@ -65,7 +65,7 @@ internal sealed class OutcomeText(ScenarioNames names)
         ? $"key:{names.TextOf(new PublicKey(Convert.FromBase64String(actor["key:".Length..])))}"
         : actor;
 
-    private string Results(MutationKind kind, Results r) => kind switch
+    private string Results(MutationKind kind, MutationResults r) => kind switch
     {
         MutationKind.RegisterNode or MutationKind.DeregisterNode =>
             $" node_id={names.TextOf(r.Node)} existing={(r.Flag ? "true" : "false")}",
@@ -92,7 +92,7 @@ internal sealed class OutcomeText(ScenarioNames names)
     };
 
     // Some results have an expiry only if a guest is involved.
-    private static string ShownEnd(Results results) => results.Number == 0 ? "" : $" expires_at={End(results.Number)}";
+    private static string ShownEnd(MutationResults results) => results.Number == 0 ? "" : $" expires_at={End(results.Number)}";
 
     private static string End(ulong seconds) => seconds == 0 ? "never" : ScenarioTime.ToText((long)seconds * 1000);
 

@@ -11,7 +11,7 @@ internal readonly record struct Request(Proposal Proposal, IReadOnlyList<string>
     public MutationKind Kind => Proposal.Mutation.Kind;
 
     /// <summary>Returns the mutation or the steps of a successful request, each with its results.</summary>
-    public IEnumerable<(MutationKind Kind, Results Results, string NewName)> Parts(Outcome outcome) => Proposal.Mutation is RunTransaction transaction
+    public IEnumerable<(MutationKind Kind, MutationResults Results, string NewName)> Parts(Outcome outcome) => Proposal.Mutation is RunTransaction transaction
         ? transaction.Steps.Select(step => step.Mutation.Kind).Zip(outcome.Transaction!.Steps, NewNames)
         : [(Kind, outcome.Results, NewNames[0])];
 }

@@ -61,18 +61,7 @@ public sealed class ReplicaTls
     /// <exception cref="CryptographicException">A file has the wrong content, or the key does not belong to the certificate.</exception>
     public static ReplicaTls FromPemFiles(string certificateFile, string keyFile, string trustedFile) => new(certificateFile, keyFile, trustedFile);
 
-    /// <summary>Returns the options for the accepting end. They require a certificate from the other end.</summary>
-    public SslServerAuthenticationOptions ServerOptions() => ServerOptions(new(null, TimeProvider.System));
-
-    /// <summary>Returns the options for the connecting end.</summary>
-    /// <param name="replicaId">The id of the expected replica, which its certificate must contain as a DNS name.</param>
-    public SslClientAuthenticationOptions ClientOptions(string replicaId)
-    {
-        ArgumentException.ThrowIfNullOrEmpty(replicaId);
-        return ClientOptions(new CertificateCheck(replicaId, TimeProvider.System));
-    }
-
-    /// <summary>Returns the options with a given check for the certificate of the other end.</summary>
+    /// <summary>Returns the options for one end, with the check for the certificate of the other end.</summary>
     internal SslServerAuthenticationOptions ServerOptions(CertificateCheck check) => new()
     {
         ServerCertificateContext = _certificate.Current.Context,

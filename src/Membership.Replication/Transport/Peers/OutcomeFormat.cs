@@ -40,7 +40,7 @@ internal static class OutcomeFormat
         }
     }
 
-    private static void Write(ref MessagePackWriter w, in Results results)
+    private static void Write(ref MessagePackWriter w, in MutationResults results)
     {
         w.Write(results.Node.Value);
         w.Write(results.Network.Value);
@@ -66,7 +66,7 @@ internal static class OutcomeFormat
     private static TransactionOutcome ReadTransaction(ref MessagePackReader r)
     {
         var (step, condition) = (r.ReadInt32(), r.ReadInt32());
-        var steps = ImmutableArray.CreateBuilder<Results>();
+        var steps = ImmutableArray.CreateBuilder<MutationResults>();
         for (var count = r.ReadArrayHeader(); count > 0; count--)
         {
             PeerFormat.ReadArrayHeaderOf(ref r, FieldsOfResults);
@@ -76,7 +76,7 @@ internal static class OutcomeFormat
         return new() { FailedStep = step < 0 ? null : step, FailedCondition = condition < 0 ? null : condition, Steps = steps.DrainToImmutable() };
     }
 
-    private static Results ReadResults(ref MessagePackReader r)
+    private static MutationResults ReadResults(ref MessagePackReader r)
     {
         var node = new NodeId(r.ReadUInt32());
         var network = new NetworkId(r.ReadUInt16());

@@ -29,10 +29,10 @@ internal sealed class MutationContext(Draft state)
     /// <summary>The role of the actor for the audit trail. The role check replaces it with the role that authorized the actor.</summary>
     public string ActorRole { get; set; } = "";
 
-    public Results Results { get; set; }
+    public MutationResults Results { get; set; }
 
     /// <summary>The results of a rejection. Only the refusal of a guest has any.</summary>
-    public Results Refusal { get; set; }
+    public MutationResults Refusal { get; set; }
 
     /// <summary>The last changes of the objects in a transaction's conditions, before the held records that it names were removed; otherwise null.</summary>
     public ulong?[]? ChangesBeforeRemoval { get; set; }

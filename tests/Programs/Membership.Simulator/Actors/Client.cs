@@ -10,7 +10,7 @@ internal sealed class Client(SimulatedCluster cluster, int number, Keys keys)
     private ulong _sequence;
 
     /// <summary>Makes a change, and repeats it until it has succeeded.</summary>
-    public async Task<Results> ChangeAsync(Mutation mutation) => await DecideAsync(mutation, Actor.Admin()) switch
+    public async Task<MutationResults> ChangeAsync(Mutation mutation) => await DecideAsync(mutation, Actor.Admin()) switch
     {
         { IsOk: true } done => done.Results,
         var refused => throw new InvalidOperationException($"{mutation} was refused with {refused.Code}."),

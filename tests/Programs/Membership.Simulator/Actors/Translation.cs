@@ -63,7 +63,7 @@ internal static class Translation
 
     private static string ToText(MemberAnswer member) => $"{member.Address.Node.Value}:{NetworkModel.NameOf(member.Role)}:{string.Join(',', member.Tags)}";
 
-    private static string ToText(Request request, Results results) => request.Command switch
+    private static string ToText(Request request, MutationResults results) => request.Command switch
     {
         Command.Join => NetworkModel.NameOf(results.Role),
         Command.RotateKey => $"{results.Number}",
