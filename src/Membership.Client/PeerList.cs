@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
+using Membership.Protocol.Requests;
 using Membership.Queries;
 
 namespace Membership.Client;

@@ -3,6 +3,7 @@ using Membership.Cli.Errors;
 using Membership.Cli.Infrastructure;
 using Membership.Protocol.Signing;
 using Membership.Replication.Storage;
+using NSec.Cryptography;
 
 namespace Membership.Cli.Connections;
 
@@ -11,21 +12,16 @@ internal static class KeyFile
 {
     private const string Label = "PRIVATE KEY";
 
-    // The bytes before the seed, as in section 7 of RFC 8410: version 0, algorithm 1.3.101.112, and the start of an octet string within an octet string.
-    private static ReadOnlySpan<byte> SeedPrefix => [0x30, 0x2e, 2, 1, 0, 0x30, 5, 6, 3, 0x2b, 0x65, 0x70, 4, 0x22, 4, 0x20];
+    private static KeyCreationParameters Exportable => new() { ExportPolicy = KeyExportPolicies.AllowPlaintextExport };
 
     /// <exception cref="ToolException">The file cannot be read, or it does not contain a private key in this format.</exception>
     public static NodeKey Read(string file)
     {
         var text = InputFile.ReadText(file);
-        if (PemEncoding.TryFind(text, out var fields) && text[fields.Label] == Label)
-        {
-            var content = Convert.FromBase64String(text[fields.Base64Data]);
-            if (content.Length == SeedPrefix.Length + NodeKey.SeedBytes && content.AsSpan().StartsWith(SeedPrefix))
-                return NodeKey.FromSeed(content.AsSpan(SeedPrefix.Length));
-        }
-
-        throw ToolException.WrongArgument($"{file} has no Ed25519 private key in PEM, create one with 'membership node keygen FILE'");
+        var content = PemEncoding.TryFind(text, out var fields) && text[fields.Label] == Label ? Convert.FromBase64String(text[fields.Base64Data]) : [];
+        if (!Key.TryImport(SignatureAlgorithm.Ed25519, content, KeyBlobFormat.PkixPrivateKey, out var key, Exportable))
+            throw ToolException.WrongArgument($"{file} has no Ed25519 private key in PEM, create one with 'membership node keygen FILE'");
+        using (key) return ToNodeKey(key!);
     }
 
     /// <summary>Creates a key and writes it to a new file that only its owner can read.</summary>
@@ -41,12 +37,11 @@ internal static class KeyFile
     /// <summary>Creates a key and writes it to a stream.</summary>
     public static NodeKey Create(Stream stream)
     {
-        var seed = new byte[NodeKey.SeedBytes];
-        var key = NodeKey.Create(seed);
+        using var key = Key.Create(SignatureAlgorithm.Ed25519, Exportable);
         using var writer = new StreamWriter(stream, leaveOpen: true);
-        writer.WriteLine(PemEncoding.Write(Label, [.. SeedPrefix, .. seed]));
-        writer.Flush();
-        CryptographicOperations.ZeroMemory(seed);
-        return key;
+        writer.WriteLine(PemEncoding.Write(Label, key.Export(KeyBlobFormat.PkixPrivateKey)));
+        return ToNodeKey(key);
     }
+
+    private static NodeKey ToNodeKey(Key key) => NodeKey.FromSeed(key.Export(KeyBlobFormat.RawPrivateKey));
 }

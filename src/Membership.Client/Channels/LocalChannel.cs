@@ -100,7 +100,7 @@ internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, Me
     {
         using var deadline = RequestDeadline.Start(limit, _deadlines, cancel);
         Rejection? reason = null;
-        var backOff = new BackOff(options);
+        var backOff = options.NewBackOff();
         var since = 0L;
         for (var count = 1; !deadline.IsOver; count++, begun = null)
         {

@@ -1,3 +1,4 @@
+using Membership.Protocol.Requests;
 using Microsoft.Extensions.Logging;
 
 namespace Membership.Client;

@@ -1,3 +1,5 @@
+using Membership.Protocol.Requests;
+
 namespace Membership.Client;
 
 /// <summary>Configures a client's connections, timeouts and retries.</summary>
@@ -82,6 +84,8 @@ public sealed record MembershipClientOptions
 
     /// <summary>True when the caller has set <see cref="RequestLimit"/>.</summary>
     internal bool HasChosenLimit => _hasChosenLimit.Value;
+
+    internal BackOff NewBackOff() => new(BackOffMin, BackOffMax, TimeProvider);
 
     internal void Check()
     {

@@ -58,7 +58,7 @@ internal sealed class RequestSender(ReplicaSelector replicas, MembershipClientOp
         using var deadline = RequestDeadline.Start(limit, _deadlines, cancel);
         Rejection? reason = null;
         var failures = new FailedReplicas(options.TimeProvider);
-        var backOff = new BackOff(options);
+        var backOff = options.NewBackOff();
         for (var count = 1; !deadline.IsOver; count++)
         {
             if (count > 1) Interlocked.Increment(ref _retryCount);

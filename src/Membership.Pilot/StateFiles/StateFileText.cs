@@ -1,7 +1,7 @@
+using System.Buffers;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
-using System.Text.Unicode;
 
 namespace Membership.Pilot.StateFiles;
 
@@ -15,20 +15,22 @@ internal static class StateFileText
     /// <summary>The maximum size of a file in bytes: 2 GB.</summary>
     public const int BytesMax = 2_000_000_000;
 
-    private const int FirstBuffer = 1 << 20;
+    private const int PartChars = 1 << 16;
     private const int NewestVersion = 1;
 
     // Every version writes these fields, even when they are empty.
     private static readonly string[] RequiredFields = ["next_node", "next_net", "nodes", "networks"];
 
+    private static readonly Encoding StrictUtf8 = new UTF8Encoding(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes: true);
+
+    private static ReadOnlySpan<byte> Blanks => " \t\r\n"u8;
+
     /// <summary>Reads a file and checks it.</summary>
     /// <returns>The JSON object in the file.</returns>
     public static ReadOnlyMemory<byte> Read(Stream file, bool ignoreChecksum, CancellationToken cancel)
     {
-        var json = Trim(ReadAll(file, cancel));
+        var json = ReadAsUtf8(file, cancel).Trim(Blanks);
         if (json.IsEmpty) throw new PilotStateException(PilotStateProblem.Truncated, "The file is empty.");
-        if (json.Span[0] != (byte)'{') throw NotAnObject();
-        if (!Utf8.IsValid(json.Span)) throw new PilotStateException(PilotStateProblem.Damaged, "The file is damaged: it is not UTF-8 text.");
         var fields = ScanFields(json.Span);
         fields.RequireKnownFormat();
         if (!ignoreChecksum && !fields.HasRightChecksum(json.Span))
@@ -40,42 +42,37 @@ internal static class StateFileText
         return json;
     }
 
-    private static ReadOnlyMemory<byte> ReadAll(Stream file, CancellationToken cancel)
+    private static ReadOnlyMemory<byte> ReadAsUtf8(Stream file, CancellationToken cancel)
     {
         var length = file.CanSeek ? file.Length - file.Position : 0;
         if (length > BytesMax) throw TooLarge();
-
-        // The start of the file decides whether the rest is worth its memory.
-        var buffer = new byte[FirstBuffer];
-        var count = file.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false);
-        if (count < buffer.Length) return buffer.AsMemory(0, count);
-        if (Trim(buffer).Span is [not (byte)'{', ..]) throw NotAnObject();
-
-        // One more byte, so that the end of the file is found without a larger buffer.
-        Array.Resize(ref buffer, (int)Math.Max(length + 1, 2 * FirstBuffer));
-        while (file.Read(buffer, count, buffer.Length - count) is var read and > 0)
+        using var reader = new StreamReader(file, StrictUtf8, detectEncodingFromByteOrderMarks: true, PartChars, leaveOpen: true);
+        var (part, encoder, bytes) = (new char[PartChars], StrictUtf8.GetEncoder(), new ArrayBufferWriter<byte>());
+        try
         {
-            cancel.ThrowIfCancellationRequested();
-            count += read;
-            if (count > BytesMax) throw TooLarge();
-            if (count == buffer.Length) Array.Resize(ref buffer, (int)Math.Min(2L * buffer.Length, BytesMax + 1L));
+            while (reader.ReadBlock(part) is > 0 and var count)
+            {
+                cancel.ThrowIfCancellationRequested();
+                encoder.Convert(part.AsSpan(0, count), bytes, flush: false, out _, out _);
+                if (bytes.WrittenCount > BytesMax) throw TooLarge();
+
+                // The start of the file decides whether the rest is worth its memory.
+                if (bytes.WrittenSpan.TrimStart(Blanks) is [not (byte)'{', ..]) throw NotAnObject();
+                bytes.GetMemory((int)long.Max(length - bytes.WrittenCount, 0) + StrictUtf8.GetMaxByteCount(PartChars));
+            }
+        }
+        catch (DecoderFallbackException)
+        {
+            throw new PilotStateException(PilotStateProblem.Damaged, "The file is not UTF-8 text: it is damaged, or is not a state file.");
         }
 
-        return buffer.AsMemory(0, count);
+        return bytes.WrittenMemory;
     }
 
     private static PilotStateException NotAnObject() =>
         new(PilotStateProblem.Foreign, "The file is not a state file of a Pilot registry: it is not a JSON object.");
 
     private static PilotStateException TooLarge() => new(PilotStateProblem.TooLarge, "The file is larger than 2 GB.");
-
-    private static ReadOnlyMemory<byte> Trim(ReadOnlyMemory<byte> file)
-    {
-        // Some programs of Windows save text as UTF-16.
-        if (file.Span.StartsWith(Encoding.Unicode.Preamble)) file = Encoding.UTF8.GetBytes(Encoding.Unicode.GetString(file.Span));
-        if (file.Span.StartsWith(Encoding.UTF8.Preamble)) file = file[Encoding.UTF8.Preamble.Length..];
-        return file.Trim(" \t\r\n"u8);
-    }
 
     private static TopFields ScanFields(ReadOnlySpan<byte> json)
     {

@@ -38,6 +38,9 @@ public static class MembershipDevelopmentServices
         {
             (options.ClusterId, options.ReplicaId, options.DataFolder, options.Bootstrap) = (Id, Id, own.Data, true);
             (options.Peers, options.FoundingPauseMs) = (new() { Network = new NoNetwork() }, 0);
+
+            // A killed process leaves its temporary folder behind, with up to two log files of this size.
+            if (kept is null) options.SegmentBytes = 1 << 20;
             options.Replicas.Add(new(Id, new IPEndPoint(IPAddress.Loopback, 1)));
         });
         return services;

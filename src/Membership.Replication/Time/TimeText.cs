@@ -24,21 +24,21 @@ internal static partial class TimeText
 
     /// <summary>
     /// Reads a date with an optional time, or Unix time in seconds or milliseconds. A text without a zone is in UTC, and a date alone is the start of its day.
-    /// Returns null for any other text, and for a date whose day and month could be swapped.
+    /// Returns null for any other text, and for a date in numbers that does not begin with its year.
     /// </summary>
     public static DateTimeOffset? Instant(string text)
     {
         text = text.Trim().ToUpperInvariant().Replace("UTC", "Z", StringComparison.Ordinal);
         if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var unix))
             return text.Length switch { 10 => DateTimeOffset.FromUnixTimeSeconds(unix), 13 => DateTimeOffset.FromUnixTimeMilliseconds(unix), _ => null };
-        return !HasUnclearOrder(text) && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) ? time : null;
+        return !DayAndMonth.IsMatch(text) && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) ? time : null;
     }
 
     /// <summary>Returns the end of the error message for a refused text: the reason why the text is ambiguous, or nothing.</summary>
     public static string CauseOf(string text) =>
         Number.IsMatch(text) ? " (the number has no unit)"
         : MonthsOrYears.IsMatch(text) ? " (months and years differ in length, so write days)"
-        : HasUnclearOrder(text) ? " (the order of day and month is ambiguous, so write year-month-day)"
+        : DayAndMonth.IsMatch(text) ? " (the order of day and month is ambiguous, so write year-month-day)"
         : TimeOfDay.IsMatch(text) ? " (it could be a duration or a time of day)"
         : "";
 
@@ -62,13 +62,8 @@ internal static partial class TimeText
     private static partial Regex TimeOfDay { get; }
 
     // Two short numbers that belong neither to a time nor to a date that begins with its year.
-    [GeneratedRegex(@"(?<![0-9:./+-])(?<first>[0-9]{1,2})\s*(?<mark>[ ,./-])\s*(?<second>[0-9]{1,2})(?![0-9:])", AnyCase)]
+    [GeneratedRegex(@"(?<![0-9:./+-])[0-9]{1,2}\s*[ ,./-]\s*[0-9]{1,2}(?![0-9:])", AnyCase)]
     private static partial Regex DayAndMonth { get; }
-
-    // .NET reads the month first. That is certain only if the second number cannot be another month, and never with dots.
-    private static bool HasUnclearOrder(string text) => DayAndMonth.Match(text) is { Success: true, Groups: var parts }
-        && (NumberOf(parts["first"]), NumberOf(parts["second"])) is var (first, second)
-        && (parts["mark"].Value == "." || first > 12 || (second <= 12 && second != first));
 
     private static decimal NumberOf(Capture digits) => digits.Length == 0 ? 0 : decimal.Parse(digits.ValueSpan, CultureInfo.InvariantCulture);
 

@@ -17,7 +17,7 @@ internal static class EnrolmentBody
     {
         try
         {
-            using var json = JsonDocument.Parse(body.Span.StartsWith("\uFEFF"u8) ? body[3..] : body);
+            using var json = JsonDocument.Parse(new MemoryStream(body.ToArray()));
             var fields = json.RootElement;
             if (!PublicKey.TryParse(Find(fields, "publicKey") ?? "", out var key)) return Refuse("publicKey", "must be an Ed25519 key in base64");
             if (Find(fields, "joinKey") is not { } joinKey || JoinKeyText.Parse(joinKey) is null)

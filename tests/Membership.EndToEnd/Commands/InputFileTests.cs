@@ -12,7 +12,7 @@ public sealed class InputFileTests(RunningCluster cluster)
     [Theory]
     [InlineData("utf-8", true)]
     [InlineData("utf-16", true)]
-    [InlineData("utf-16", false)]
+    [InlineData("utf-8", false)]
     [InlineData("utf-16BE", true)]
     public async Task Tokens_and_documents_may_have_any_Unicode_encoding_comments_and_trailing_commas(string name, bool hasMark)
     {
@@ -28,6 +28,19 @@ public sealed class InputFileTests(RunningCluster cluster)
             File.WriteAllBytes(path, [.. hasMark ? encoding.GetPreamble() : [], .. encoding.GetBytes(text)]);
             return path;
         }
+    }
+
+    [Theory]
+    [InlineData("61006200", "without a byte order mark")]
+    [InlineData("61EB62", "invalid bytes EB")]
+    [InlineData("EFBBBF61EB62", "invalid bytes EB")]
+    [InlineData("FFFE610000D86200", "invalid character")]
+    public async Task Text_that_would_be_misread_is_refused_with_the_cause(string hex, string cause)
+    {
+        var file = cluster.NewPath();
+        await File.WriteAllBytesAsync(file, Convert.FromHexString(hex));
+        var run = await Tool.RunAsync("network", "list", "--endpoints", cluster.EndPoints, "--token-file", file);
+        Assert.Contains(cause, run.Failed(ExitCode.WrongArgument, "wrong_argument").Error, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -44,7 +44,6 @@ public sealed class TimeTests(RunningCluster cluster)
     [InlineData("2030-03-04 18:00 UTC", "2030-03-04T18:00:00Z")]
     [InlineData("2030/03/04", "2030-03-04T00:00:00Z")]
     [InlineData("4 Mar 2030 10:05", "2030-03-04T10:05:00Z")]
-    [InlineData("12/28/2030", "2030-12-28T00:00:00Z")]
     [InlineData("1900000000", "2030-03-17T17:46:40Z")]
     [InlineData("1900000000123", "2030-03-17T17:46:40Z")]
     public void A_date_means_the_same_in_every_command(string text, string instant)
@@ -57,6 +56,7 @@ public sealed class TimeTests(RunningCluster cluster)
     [Theory]
     [InlineData("01.12.2030", "order of day and month")]
     [InlineData("12.31.2030", "order of day and month")]
+    [InlineData("12/28/2030", "order of day and month")]
     [InlineData("28/12/2030", "order of day and month")]
     [InlineData("01/02/2030 10:00", "order of day and month")]
     [InlineData("1y", "differ in length")]

@@ -193,6 +193,6 @@ public sealed class QueryAnswerTests : IDisposable
                 w.WriteSnapshotPiece(request, viewer.Revision, new(12, 100, "ab", 7, new byte[] { 1, 2, 3 }, HasMore: true))));
         Assert.Equal(
             "{\"type\":\"cluster_remove_ok\",\"revision\":9}",
-            _world.Ask("{\"type\":\"cluster_remove\",\"replica\":\"c\"}"));
+            _world.Ask("{\"type\":\"cluster_remove\",\"replica\":\"c\"}", (w, request, viewer) => w.WriteDone(request, viewer.Revision)));
     }
 }

@@ -22,6 +22,9 @@ public sealed class DevelopmentTests : IDisposable
         {
             Assert.Equal((new NodeId(1), new NodeId(1)), (await RegisterAsync(first), await RegisterAsync(second)));
             folder = first.Services.GetRequiredService<IOptions<MembershipReplicaOptions>>().Value.DataFolder;
+
+            // A killed process would leave this behind.
+            Assert.Equal([folder], Directory.GetFileSystemEntries(Path.GetDirectoryName(folder)!));
             await Task.WhenAll(first.StopAsync(), second.StopAsync());
         }
 

@@ -57,6 +57,10 @@ public sealed class SettingFormTests : IDisposable
     public void The_complete_settings_find_their_files_in_the_content_root() => Assert.Empty(ProblemsWith());
 
     [Fact]
+    public void A_duration_without_a_unit_is_rejected() =>
+        Assert.Contains("no unit", Assert.Single(ProblemsWith(("Registry:IdleTimeout", "30"))), StringComparison.Ordinal);
+
+    [Fact]
     public void A_stray_setting_is_refused_wherever_it_stands()
     {
         var groups = Complete.Keys.Select(name => name.Split(':'))

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Membership.Protocol.Requests;
 using Membership.Replication.Peers;
 using Membership.Replication.Storage;
 
@@ -16,14 +17,15 @@ internal sealed class TermClient(PeerAddress peer, PeerIdentity self, ReplicaTls
     private const int Bytes = sizeof(long);
 
     // The pause after a failure begins at PauseMin and doubles up to PauseMax. It spares an overloaded peer.
-    private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan PauseMax = TimeSpan.FromMinutes(1);
 
     private readonly CancellationTokenSource _stop = new();
     private readonly byte[] _bytes = new byte[Bytes];
     private Stream? _stream;
     private Task _opening = Task.CompletedTask;
-    private TimeSpan _pause = PauseMin;
+    private BackOff _backOff = new(PauseMin, PauseMax, time);
+    private TimeSpan _pause;
     private long? _failed;
     private int _isBusy;
 
@@ -79,7 +81,7 @@ internal sealed class TermClient(PeerAddress peer, PeerIdentity self, ReplicaTls
         {
             await stream.WriteAsync(_bytes, end.Token).ConfigureAwait(false);
             await stream.ReadExactlyAsync(_bytes, end.Token).ConfigureAwait(false);
-            _pause = PauseMin;
+            _backOff = new(PauseMin, PauseMax, time);
             return BinaryPrimitives.ReadInt64BigEndian(_bytes);
         }
         catch (Exception e) when (e is IOException or OperationCanceledException or ObjectDisposedException)
@@ -105,5 +107,5 @@ internal sealed class TermClient(PeerAddress peer, PeerIdentity self, ReplicaTls
         }
     }
 
-    private void Fail() => (_failed, _pause) = (time.GetTimestamp(), 2 * _pause < PauseMax ? 2 * _pause : PauseMax);
+    private void Fail() => (_failed, _pause) = (time.GetTimestamp(), _backOff.Next());
 }
