@@ -13,6 +13,7 @@ beside check "TypeScript client" timeout 300 samples/TypeScriptClient/try.sh "$P
 rm -rf artifacts/{packages,quickstart,web-application} samples/{Quickstart,WebApplication,WebApplication.Tests}/{bin,obj}
 step "pack" compile pack
 check "contents of the packages" tests/Scripts/packages.sh artifacts/packages
+check "analyzers" timeout 300 tests/Scripts/analyzers.sh artifacts/packages
 check "trial" timeout 300 tests/Scripts/trial.sh artifacts/packages
 check "quickstart" timeout 300 tests/Scripts/quickstart.sh
 wait

@@ -8,11 +8,11 @@ await host.StartAsync();
 
 var membership = host.Services.GetRequiredService<IMembership>();
 var owner = (await membership.RegisterNodeAsync(PublicKey.Parse("jatIj3WJBo+9fQ33+rVj6kUTmH+xiq+FXpsGjQcxyh4="))).Require().Node;
-var guest = (await membership.RegisterNodeAsync(PublicKey.Parse("W8ILsx+V7DDARHlA472vO1cy8ryzSJRLzRY61rxqXfQ="))).Require().Node;
+var laptop = (await membership.RegisterNodeAsync(PublicKey.Parse("W8ILsx+V7DDARHlA472vO1cy8ryzSJRLzRY61rxqXfQ="))).Require().Node;
 
 (await membership.CreateNetworkAsync(new() { Creator = owner, Name = "ops" })).Require();
 var ops = (await membership.FindNetworkAsync("ops"))!.Network;
-(await membership.As(Actor.ForNode(guest)).JoinNetworkAsync(guest, ops)).Require();
+(await membership.SetMemberAsync(ops, laptop, Role.Member)).Require();
 
 await foreach (var member in membership.EnumerateNodesAsync(ops))
     Console.WriteLine($"{member.Address} {member.Role}");

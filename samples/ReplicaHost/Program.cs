@@ -12,10 +12,9 @@ builder.Services.ConfigureHttpJsonOptions(json => json.SerializerOptions.TypeInf
 await using var app = builder.Build();
 
 // Any host can write. The call returns once a majority of the replicas has the change on disk.
-// IMembership acts as an admin, so add your own authorization before you serve these routes beyond loopback.
-app.MapPost("/networks/{name}", async Task<IResult> (string name, NodeId owner, IMembership membership) =>
+app.MapPost("/networks/{name}", async Task<IResult> (string name, HttpContext http) =>
 {
-    var outcome = await membership.CreateNetworkAsync(new() { Creator = owner, Name = name });
+    var outcome = await AsCaller(http).CreateNetworkAsync(new() { Name = name });
     return outcome switch
     {
         Done<CreatedNetwork> done => TypedResults.Ok(done.Answer.Network),
@@ -25,11 +24,11 @@ app.MapPost("/networks/{name}", async Task<IResult> (string name, NodeId owner, 
 });
 
 // Any host can read, and sees every write that was acknowledged before the call.
-app.MapGet("/networks/{name}", async Task<IResult> (string name, IMembership membership) =>
+app.MapGet("/networks/{name}", async Task<IResult> (string name, HttpContext http) =>
 {
-    var found = await membership.FindNetworkAsync(name);
+    var found = await AsCaller(http).FindNetworkAsync(name);
     return found is null ? TypedResults.NotFound() : TypedResults.Ok(found.Network);
-});
+}).WithMembershipProblems();
 
 // Machines fetch the cluster id before they enrol, because a restore changes it.
 app.MapGet("/cluster-id", (MembershipReplica replica) => replica.Status.ClusterId).AllowAnonymous();
@@ -48,6 +47,12 @@ app.MapHealthChecks("/health/ready", new() { Predicate = check => !check.Name.St
     });
 
 return await app.RunReplicaAsync();
+
+// IMembership itself acts as a registry admin, so the routes pass on the caller's admin token. Your host can check its own login instead.
+static IMembership AsCaller(HttpContext http) => http.RequestServices.GetRequiredService<IMembership>().As(
+    http.Request.Headers.Authorization.ToString().Split(' ') is ["Bearer", { Length: > 0 } token]
+        ? ClientIdentity.AdminToken(token)
+        : ClientIdentity.Anonymous);
 
 // Native AOT can only serialize the types that are listed here.
 [JsonSerializable(typeof(NodeId))]

@@ -80,7 +80,7 @@ internal sealed class ClusterDemo : IAsyncDisposable
         _report.Section("Registering nodes and creating a network");
         await scenario.RegisterAsync();
         await scenario.CreateOpsAsync();
-        await UseHostsAsync(scenario.Id("alice"));
+        await UseHostsAsync(token);
         _report.Section("Inviting members");
         await scenario.InviteAsync();
         await KillLeaderAsync(scenario);
@@ -106,12 +106,12 @@ internal sealed class ClusterDemo : IAsyncDisposable
         _report.Check("a leader is elected", passed: true, leader);
     }
 
-    private async Task UseHostsAsync(NodeId owner)
+    private async Task UseHostsAsync(string adminToken)
     {
         _report.Section("Calling IMembership inside the hosts");
-        var created = await WaitAsync("host a", () => _clients.CallHostAsync("a", HttpMethod.Post, $"/networks/lab?owner={owner}"));
+        var created = await WaitAsync("host a", () => _clients.CallHostAsync("a", HttpMethod.Post, "/networks/lab", adminToken));
         _report.Check("host a creates the network lab", created.IsOk, $"network {created.Body}");
-        var found = await WaitAsync("host b", () => _clients.CallHostAsync("b", HttpMethod.Get, "/networks/lab"));
+        var found = await WaitAsync("host b", () => _clients.CallHostAsync("b", HttpMethod.Get, "/networks/lab", adminToken));
         _report.Check("host b reads it from its own replica", found.IsOk && found == created, $"network {found.Body}");
     }
 
@@ -183,7 +183,7 @@ internal sealed class ClusterDemo : IAsyncDisposable
             var ports = _ports[replica.Id];
             Console.WriteLine($"  {replica.Id}: process {replica.ProcessId}, Raft on {ports.Raft}, peer channel on {ports.Peer}, clients on {ports.Wire}");
             Console.WriteLine($"     data {replica.DataFolder}, log {replica.LogFile}");
-            Console.WriteLine($"     try http://{ports.Http}/networks/lab");
+            Console.WriteLine($"     try curl -H \"Authorization: Bearer $(cat '{_settings.AdminTokensFile}')\" http://{ports.Http}/networks/lab");
         }
 
         Console.WriteLine("  Kill the leader's process and watch the logs as the others elect a new one.");

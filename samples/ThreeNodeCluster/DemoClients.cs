@@ -34,11 +34,12 @@ internal sealed class DemoClients(string clusterId, IReadOnlyDictionary<string, 
     }
 
     /// <summary>Calls one of a host's own routes. Returns null if the host is not ready yet.</summary>
-    public async Task<HostResponse?> CallHostAsync(string id, HttpMethod method, string path)
+    public async Task<HostResponse?> CallHostAsync(string id, HttpMethod method, string path, string adminToken)
     {
         try
         {
             using var request = new HttpRequestMessage(method, $"http://{ports[id].Http}{path}");
+            request.Headers.Authorization = new("Bearer", adminToken);
             using var response = await _http.SendAsync(request);
             if (response.StatusCode == HttpStatusCode.ServiceUnavailable) return null;
             return new(response.IsSuccessStatusCode, await response.Content.ReadAsStringAsync());

@@ -42,7 +42,7 @@ internal sealed class RegistryScenario(MembershipClient admin, StepReport report
 
     public async Task CreateOpsAsync()
     {
-        var ops = new NewNetwork { Creator = Id("alice"), Name = "ops", JoinRule = JoinRule.Invite, Enterprise = true };
+        var ops = new NewNetwork { Creator = Id("alice"), Name = "ops" };
         var created = await TryAsync(
             "an admin creates the enterprise network ops for alice", admin, c => c.CreateNetworkAsync(ops), Code.Ok);
         _ops = created.Require().Network;
@@ -122,7 +122,7 @@ internal sealed class RegistryScenario(MembershipClient admin, StepReport report
     /// <param name="count">The number of nodes.</param>
     public async Task<int> JoinManyAsync(MembershipClient bulk, int count)
     {
-        var network = (await AskAsync(() => bulk.CreateNetworkAsync(new() { Creator = Id("alice"), Name = "large" }))).Require().Network;
+        var network = (await AskAsync(() => bulk.CreateNetworkAsync(new() { Name = "large" }))).Require().Network;
         var joined = 0;
         await Parallel.ForEachAsync(Enumerable.Range(0, count), new ParallelOptions { MaxDegreeOfParallelism = 128 }, async (_, stop) =>
         {
@@ -130,7 +130,7 @@ internal sealed class RegistryScenario(MembershipClient admin, StepReport report
             using var key = NodeKey.Create(seed);
             var registered = await AskAsync(() => bulk.RegisterNodeAsync(key.PublicKey, cancel: stop));
             if (registered is not Done<NodeRegistration> { Answer.Node: var node }) return;
-            if (await AskAsync(() => bulk.JoinNetworkAsync(node, network, cancel: stop)) is Done<Admission>) Interlocked.Increment(ref joined);
+            if (await AskAsync(() => bulk.SetMemberAsync(network, node, Role.Member, stop)) is Done<MemberRole>) Interlocked.Increment(ref joined);
         });
         return joined;
     }

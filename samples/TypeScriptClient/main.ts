@@ -41,7 +41,9 @@ const register = (public_key: string) => call(idempotency_key => admin.POST("/re
 const key = createKey();
 const [owner, guest] = [await register(createKey().publicKey), await register(key.publicKey)];
 const { network_id, revision } = await call(idempotency_key =>
-  admin.POST("/create_network", { body: { node_id: owner.node_id, name: `team-${owner.node_id}`, rules: { links: 2, cycle: "24h" }, idempotency_key } }));
+  admin.POST("/create_network", {
+    body: { node_id: owner.node_id, name: `team-${owner.node_id}`, join_rule: "open", rules: { links: 2, cycle: "24h" }, idempotency_key },
+  }));
 
 const joined = await call(idempotency_key => anyone.POST("/join_network", {
   body: signed<Schemas["JoinNetworkRequest"]>(key.privateKey, {

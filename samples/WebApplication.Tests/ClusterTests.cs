@@ -12,7 +12,7 @@ public sealed class ClusterTests
     {
         await using var cluster = await MembershipTestCluster.StartAsync(1);
         var (owner, guest) = (await cluster.AddNodeAsync(), await cluster.AddNodeAsync());
-        var created = await cluster.Client.CreateNetworkAsync(new() { Creator = owner, Name = "ops", Enterprise = true, JoinRule = JoinRule.Invite });
+        var created = await cluster.Client.CreateNetworkAsync(new() { Creator = owner, Name = "ops" });
         var network = created.Require().Network;
         (await owner.Client.InviteToNetworkAsync(network, owner, guest)).Require();
 

@@ -13,17 +13,21 @@ namespace SmallRegistry.Tests;
 /// <summary>The whole application, with its routes, its webhook and its job.</summary>
 public sealed class WebTests
 {
+    private const string OperatorToken = "a-token-of-an-operator";
+
     [Fact]
     public async Task A_team_is_created_once_despite_a_lost_answer_and_reaches_the_webhook()
     {
         await using var cluster = await MembershipTestCluster.StartAsync(3);
         using var webhook = new Receiver("network.created");
         await using var factory = new WebApplicationFactory<Program>();
-        using var http = factory.WithWebHostBuilder(host => host.ConfigureTestServices(services => services
+        using var http = factory.WithWebHostBuilder(host => host.UseSetting("OperatorToken", OperatorToken).ConfigureTestServices(services => services
             .UseMembershipTestCluster(cluster)
             .ConfigureHttpClientDefaults(client => client.ConfigurePrimaryHttpMessageHandler(() => webhook)))).CreateClient();
         var nodes = await cluster.AddNodesAsync(2);
         var team = new { Name = "ops", Owner = nodes[0].Id.Value, Members = new[] { nodes[1].Id.Value } };
+        Assert.Equal(HttpStatusCode.Unauthorized, (await http.PostAsJsonAsync("/teams", team)).StatusCode);
+        http.DefaultRequestHeaders.Authorization = new("Bearer", OperatorToken);
         http.DefaultRequestHeaders.Add("Idempotency-Key", $"{Guid.NewGuid()}");
 
         cluster.FailNextChange(ChangeFailure.AnswerLost);
@@ -44,8 +48,8 @@ public sealed class WebTests
         var app = factory.WithWebHostBuilder(host => host.ConfigureTestServices(services => services
             .UseMembershipTestCluster(cluster)
             .ConfigureHttpClientDefaults(client => client.ConfigurePrimaryHttpMessageHandler(() => new Receiver("network.created")))));
-        var office = (await cluster.Client.CreateNetworkAsync(new() { Creator = await cluster.AddNodeAsync(), Name = "office", Enterprise = true })).Require().Network;
-        var joinKey = (await cluster.Client.CreateJoinKeyAsync(office, new() { Enrols = true })).Require().Key;
+        var office = (await cluster.Client.CreateNetworkAsync(new() { Creator = await cluster.AddNodeAsync(), Name = "office" })).Require().Network;
+        var joinKey = (await cluster.Client.CreateJoinKeyAsync(office, new() { Enrols = true, Uses = 2 })).Require().Key;
         var (keys, tunnel) = (new[] { cluster.NewKey(), cluster.NewKey() }, Convert.ToBase64String(new byte[32]));
         var machines = Array.ConvertAll(keys, key => app.CreateDefaultClient(new NodeSigningHandler(key)));
         foreach (var (machine, key) in machines.Zip(keys)) (await machine.PostAsJsonAsync("/enrol", Enrolment.Create(key, joinKey, "test"))).EnsureSuccessStatusCode();
@@ -63,7 +67,7 @@ public sealed class WebTests
         foreach (var text in new[] { "0", "4194303", "02", "100.64.0.9" })
         {
             (await cluster.Client.SetValueAsync(first, "wireguard.number", text)).Require();
-            Assert.Contains("\"suspended\":false", await EnrolAgainAsync(), StringComparison.Ordinal);
+            Assert.Contains("\"node\":2", await EnrolAgainAsync(), StringComparison.Ordinal);
             await ExpectPeerAsync("");
         }
 
@@ -73,7 +77,7 @@ public sealed class WebTests
         foreach (var suspend in suspensions)
         {
             (await cluster.Client.RunTransactionAsync(suspend(true))).Require();
-            Assert.Contains("\"suspended\":true", await EnrolAgainAsync(), StringComparison.Ordinal);
+            Assert.Contains("\"code\":\"suspended\"", await EnrolAgainAsync(), StringComparison.Ordinal);
             Assert.Equal(HttpStatusCode.Forbidden, await PublishAsync(machines[0], "192.0.2.66:51820"));
             (await cluster.Client.RunTransactionAsync(suspend(false))).Require();
             await ExpectPeerAsync("");
@@ -101,9 +105,11 @@ public sealed class WebTests
         (await cluster.Client.SetNodeSuspendedAsync(nodes[0], suspended: true)).Require();
         using var webhook = new Receiver("node.deregistered");
         await using var factory = new WebApplicationFactory<Program>();
-        using var http = factory.WithWebHostBuilder(host => host.UseSetting("HostLifetime", "00:00:00.2").ConfigureTestServices(services => services
-            .UseMembershipTestCluster(cluster)
-            .ConfigureHttpClientDefaults(client => client.ConfigurePrimaryHttpMessageHandler(() => webhook)))).CreateClient();
+        using var http = factory.WithWebHostBuilder(host => host.UseSetting("HostLifetime", "00:00:00.2").UseSetting("OperatorToken", OperatorToken)
+            .ConfigureTestServices(services => services
+                .UseMembershipTestCluster(cluster)
+                .ConfigureHttpClientDefaults(client => client.ConfigurePrimaryHttpMessageHandler(() => webhook)))).CreateClient();
+        http.DefaultRequestHeaders.Authorization = new("Bearer", OperatorToken);
         http.DefaultRequestHeaders.Add("Node-Secret", "lost");
 
         await RegisterAsync(nodes[0], "lost");

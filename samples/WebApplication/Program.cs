@@ -39,11 +39,11 @@ app.MapMembershipApi();
 // The routes call Require, which throws for a rejection. This convention turns the exception into problem details.
 var routes = app.MapGroup("/").WithMembershipProblems();
 
-// These routes have no login. They are safe here, because the application listens only on loopback, and AllowedHosts refuses pages of other hosts.
-// An application that others can reach must authenticate its operators first.
-routes.MapPost("/hosts", Hosts.RegisterAsync);
-routes.MapPost("/teams", Teams.CreateAsync);
-routes.MapReplicaRoutes();
+// These routes act as a registry admin, so only an operator may call them.
+var operators = routes.MapGroup("/").AddEndpointFilter(Operators.RequireTokenAsync);
+operators.MapPost("/hosts", Hosts.RegisterAsync);
+operators.MapPost("/teams", Teams.CreateAsync);
+operators.MapReplicaRoutes();
 
 // A node shows its secret at these routes.
 routes.MapPut("/me/address", Hosts.ReportAsync);

@@ -17,7 +17,7 @@ internal static class ReplicaRoutes
         routes.MapPut("/nodes/{key}", async (PublicKey key, MembershipReplica replica) => Show(await replica.ProposeAsync(new RegisterNode(key), Actor.Admin())));
 
         routes.MapPut("/networks/{network}/members/{node}", async (NetworkId network, NodeId node, MembershipReplica replica) =>
-            Show(await replica.ProposeAsync(new JoinNetwork(node, network), Actor.Admin())));
+            Show(await replica.ProposeAsync(new SetMember(network, node, Role.Member), Actor.Admin())));
 
         routes.MapGet("/networks/{network}/members", async (NetworkId network, MembershipReplica replica) =>
         {

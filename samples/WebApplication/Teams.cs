@@ -19,7 +19,7 @@ internal static class Teams
 
         var all = new Transaction();
         var network = all.CreateNetwork(new() { Creator = team.Owner, Name = team.Name });
-        foreach (var member in team.Members) all.JoinNetwork(member, network);
+        foreach (var member in team.Members) all.SetMember(network, member, Role.Member);
 
         // With a key, a caller that missed the answer can send the request again, to any replica.
         var once = key is null ? membership : membership.WithIdempotencyKey($"{key}");

@@ -11,7 +11,7 @@ namespace SmallRegistry;
 
 internal sealed record Tunnel(PublicKey Key, string Endpoint);
 
-internal sealed record EnrolledMachine(NodeId Node, NetworkId Network, string Address, bool KeyNotApplied, bool Suspended);
+internal sealed record EnrolledMachine(NodeId Node, NetworkId Network, string Address, bool KeyNotApplied);
 
 /// <summary>Coordinates a WireGuard mesh. A machine enrols with a join key, publishes its tunnel, and follows the changes of its peers.</summary>
 /// <remarks>The registry applies the peer rules and suspensions of the network to each list of peers, so they need no code here.</remarks>
@@ -47,10 +47,8 @@ internal static class WireGuard
     private static async Task<IResult> EnrolAsync(EnrolmentContext machine)
     {
         var enrolled = await EnrolWithNumberAsync(machine);
-
-        // A suspended machine may enrol again, and gets no peers. A route that also hands out secrets must withhold them from it.
         var address = $"{IPv6Of(enrolled.Network, enrolled.Node)}/96";
-        return Results.Ok(new EnrolledMachine(enrolled.Node, enrolled.Network, address, enrolled.KeyNotApplied, enrolled.IsSuspended));
+        return Results.Ok(new EnrolledMachine(enrolled.Node, enrolled.Network, address, enrolled.KeyNotApplied));
     }
 
     private static async Task<EnrolledNode> EnrolWithNumberAsync(EnrolmentContext machine)
@@ -90,10 +88,6 @@ internal static class WireGuard
     {
         if (!IPEndPoint.TryParse(tunnel.Endpoint, out var endpoint) || endpoint.Port == 0) return Results.BadRequest("The endpoint needs an IP address and a port.");
 
-        // A suspended node still signs in, and this route writes with the host's rights. A stolen machine must not choose the key that its peers get later.
-        if (await IsSuspendedEverywhereAsync(user.GetNode(), membership))
-            return Results.Problem(Code.Suspended.ToText(), statusCode: Code.Suspended.ToHttpStatus(), extensions: [new("code", Code.Suspended.ToName())]);
-
         var change = new Transaction()
             .DeclareValue(new(Key) { Readers = ValueAccess.Peers, Unique = true })
             .DeclareValue(new(Endpoint) { Readers = ValueAccess.Peers })
@@ -101,21 +95,6 @@ internal static class WireGuard
             .SetValue(user.GetNode(), Endpoint, $"{new IPEndPoint(new IPAddress(endpoint.Address.GetAddressBytes()), endpoint.Port)}");
         (await membership.RunTransactionAsync(change)).Require();
         return Results.NoContent();
-    }
-
-    // All networks share the node's tunnel, so a suspension in one network must not block the others.
-    private static async Task<bool> IsSuspendedEverywhereAsync(NodeId id, IMembership membership)
-    {
-        var node = (await membership.GetNodeAsync(id)).Require();
-        if (node.Networks.IsEmpty) return node.IsSuspended;
-        foreach (var network in node.Networks)
-        {
-            var member = await membership.GetMemberRoleAsync(network, id);
-            if (member.Code is Code.NotAMember or Code.NetworkNotFound) continue;
-            if (!member.Require().IsSuspended) return false;
-        }
-
-        return true;
     }
 
     private static async Task<string> ConfigureAsync(NetworkId network, ClaimsPrincipal user, IMembership membership, CancellationToken cancel) =>

@@ -145,6 +145,10 @@ public abstract class ForwardingMembership(IMembership inner) : IMembership
         Inner.TransferOwnershipAsync(network, newOwner, cancel);
 
     /// <inheritdoc/>
+    public virtual Task<ClientOutcome<OwnershipTransfer>> TransferOwnershipToRegistryAsync(NetworkId network, CancellationToken cancel = default) =>
+        Inner.TransferOwnershipToRegistryAsync(network, cancel);
+
+    /// <inheritdoc/>
     public virtual Task<ClientOutcome<MemberTags>> SetMemberTagsAsync(NetworkId network, NodeId target, IReadOnlyList<string> tags, CancellationToken cancel = default) =>
         Inner.SetMemberTagsAsync(network, target, tags, cancel);
 

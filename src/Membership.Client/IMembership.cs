@@ -13,8 +13,8 @@ namespace Membership.Client;
 /// for both implementations. All methods are thread-safe.
 /// </para>
 /// <para>
-/// A rejected request does not throw. Each call returns an outcome: <see cref="Done{T}"/>, <see cref="Rejected{T}"/> or <see cref="Unknown{T}"/>. Use
-/// <see cref="ClientOutcome{T}.Require"/> to get the result or throw on failure. Methods that return no outcome, such as enumerations, throw
+/// Each call returns an outcome: <see cref="Done{T}"/>, <see cref="Rejected{T}"/> or <see cref="Unknown{T}"/>. Ignoring it is the compile error <c>MEMB001</c>.
+/// Use <see cref="ClientOutcome{T}.Require"/> to get the result or throw on failure. Methods that return no outcome, such as enumerations, throw
 /// <see cref="MembershipRequestException"/> instead. Queries are linearizable unless their <see cref="QueryOptions"/> allow stale reads. To create outcomes in
 /// a test double, use <see cref="ClientOutcome"/>.
 /// </para>
@@ -120,6 +120,9 @@ public interface IMembership
 
     /// <inheritdoc cref="MembershipClient.TransferOwnershipAsync"/>
     Task<ClientOutcome<OwnershipTransfer>> TransferOwnershipAsync(NetworkId network, NodeId newOwner, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.TransferOwnershipToRegistryAsync"/>
+    Task<ClientOutcome<OwnershipTransfer>> TransferOwnershipToRegistryAsync(NetworkId network, CancellationToken cancel = default);
 
     /// <inheritdoc cref="MembershipClient.SetMemberTagsAsync"/>
     Task<ClientOutcome<MemberTags>> SetMemberTagsAsync(NetworkId network, NodeId target, IReadOnlyList<string> tags, CancellationToken cancel = default);

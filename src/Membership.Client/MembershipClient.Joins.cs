@@ -33,7 +33,8 @@ public sealed partial class MembershipClient
     /// <remarks>
     /// An enrolled member can call this again, even if the join key no longer exists. Doing so renews an ephemeral node's lease without consuming a use. A
     /// removed machine is rejected by the keys that previously admitted it (see <see cref="ListRemovalsAsync"/>). A new join key replaces the tags, expiry and
-    /// lifetime that came from an earlier key. Settings made by a caller are kept, and <see cref="EnrolledNode.KeyNotApplied"/> reports any difference. To
+    /// lifetime that came from an earlier key, except that a key without tags leaves the tags alone. Settings made by a caller are kept, and
+    /// <see cref="EnrolledNode.KeyNotApplied"/> reports any difference. A suspended machine renews its lease, and is rejected with <c>suspended</c>. To
     /// combine enrolment with other writes in your host, use <see cref="Transaction.EnrolNode"/>.
     /// </remarks>
     /// <param name="key">The machine's key pair.</param>

@@ -11,16 +11,16 @@ public sealed partial class MembershipClient
     /// <param name="externalId">An optional external id of up to 256 UTF-8 bytes. Only registry admins can set it.</param>
     /// <param name="cancel">Cancels waiting for the response.</param>
     /// <returns>
-    /// The new node, or the existing node with this key.
+    /// The new node, or the existing node with this key. If you pass an external id that the existing node does not have, the call fails.
     /// <include file="Commands.xml" path="commands/register_node/*"/>
     /// </returns>
     public Task<ClientOutcome<NodeRegistration>> RegisterNodeAsync(PublicKey key, string? externalId = null, CancellationToken cancel = default) =>
         MutateAsync(NodeCommands.RegisterNode.With((key, externalId, false)), cancel);
 
-    /// <summary>Deletes a node and removes it from every network. Another member takes over each network that it owned.</summary>
+    /// <summary>Deletes a node and removes it from every network. An admin or the registry takes over each network that it owned.</summary>
     /// <remarks>
     /// If a registry admin makes the call, the join keys that admitted the machine reject it until <see cref="LiftRemovalAsync"/> or another admission clears
-    /// the removal. Tokens that the node set stay valid, except in networks where it is suspended or, from state version 13, a guest.
+    /// the removal. The tokens that the node set are revoked, unless it deregisters itself and is neither a guest nor suspended.
     /// </remarks>
     /// <returns>
     /// Succeeds even if the node does not exist. If a node deregisters itself and then retries, the outcome is unknown because its key is no longer valid.

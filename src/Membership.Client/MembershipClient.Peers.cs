@@ -22,7 +22,7 @@ public sealed partial class MembershipClient
     public async Task<ClientOutcome<ImmutableArray<Peer>>> GetPeersAsync(PeerSelection selection, QueryOptions? options = null, CancellationToken cancel = default)
     {
         var first = new ListOptions { Consistency = options?.Consistency ?? default, MaxLagMs = options?.MaxLagMs, MinRevision = options?.MinRevision };
-        var outcome = await ListPeersAsync(selection, first, cancel).ConfigureAwait(false);
+        var outcome = await AskAsync(PeerCommands.ListPeers.With(Required(selection)), first, cancel).ConfigureAwait(false);
         if (outcome is not Done<ListPage<Peer>> { Answer: var page }) return Refused(outcome);
         if (page.Next is null) return new Done<ImmutableArray<Peer>>([.. page.Items], outcome.Revision, sent: null) { Age = outcome.Age };
 
@@ -35,10 +35,11 @@ public sealed partial class MembershipClient
             : streamed;
     }
 
-    /// <summary>Lists one page of a node's peers, ordered by id. A short page is not necessarily the last, and each page has its own revision.</summary>
+    /// <summary>Lists a node's peers, ordered by id.</summary>
+    /// <remarks>Without a limit, it reads all pages. With one, a short page is not necessarily the last. Each page has its own revision.</remarks>
     /// <returns><include file="Commands.xml" path="commands/list_peers/*"/></returns>
     public Task<ClientOutcome<ListPage<Peer>>> ListPeersAsync(PeerSelection selection, ListOptions? options = null, CancellationToken cancel = default) =>
-        AskAsync(PeerCommands.ListPeers.With(Required(selection)), options, cancel);
+        AskForPagesAsync(PeerCommands.ListPeers.With(Required(selection)), options, cancel);
 
     /// <summary>Checks whether two distinct nodes are peers in at least one network.</summary>
     /// <returns><include file="Commands.xml" path="commands/are_peers/*"/></returns>
@@ -114,7 +115,7 @@ public sealed partial class MembershipClient
         var (part, peers) = (first, ImmutableArray.CreateBuilder<Peer>());
         for (var attempts = 0; attempts < ListAttemptsMax;)
         {
-            var outcome = await ListPeersAsync(selection, part, cancel).ConfigureAwait(false);
+            var outcome = await AskAsync(PeerCommands.ListPeers.With(selection), part, cancel).ConfigureAwait(false);
             if (outcome is Done<ListPage<Peer>> { Answer: var page })
             {
                 peers.AddRange(page.Items);

@@ -59,10 +59,11 @@ public sealed partial class MembershipClient
         string name, ValueContent content, NetworkId? network = null, QueryOptions? options = null, CancellationToken cancel = default) =>
         AskAsync(ValueCommands.FindValue.With((Required(name), content, network)), options, cancel);
 
-    /// <summary>Lists the values that the caller can read, ordered by network, node and name. A short or empty page is not necessarily the last.</summary>
+    /// <summary>Lists the values that the caller can read, ordered by network, node and name.</summary>
+    /// <remarks>Without a limit, it reads all pages. With one, a short or empty page is not necessarily the last.</remarks>
     /// <returns><include file="Commands.xml" path="commands/list_values/*"/></returns>
     public Task<ClientOutcome<ListPage<StoredValue>>> ListValuesAsync(ValueSelection selection, ListOptions? options = null, CancellationToken cancel = default) =>
-        AskAsync(ValueCommands.ListValues.With(Required(selection)), options, cancel);
+        AskForPagesAsync(ValueCommands.ListValues.With(Required(selection)), options, cancel);
 
     /// <summary>Enumerates the values that the caller can read.</summary>
     /// <exception cref="MembershipRequestException">A request was rejected.</exception>

@@ -49,7 +49,12 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
     /// <param name="identity">The credential.</param>
     /// <exception cref="ArgumentException">An option is missing or out of range.</exception>
     public MembershipClient(MembershipClientOptions options, ClientIdentity identity)
-        : this(Checked(options), Required(identity), new WireChannel(options)) => NamedCluster = options.NamesCluster ? options.Cluster : null;
+        : this(Required(identity), CopyChecked(options)) => NamedCluster = options.NamesCluster ? options.Cluster : null;
+
+    private MembershipClient(ClientIdentity identity, MembershipClientOptions options)
+        : this(options, identity, new WireChannel(options))
+    {
+    }
 
     private MembershipClient(MembershipClientOptions options, ClientIdentity identity, ICommandChannel channel)
     {
@@ -211,10 +216,10 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
     internal Task<ClientOutcome<T>> MutateAsync<T>(Call<T> change, CancellationToken cancel) =>
         ReportDryRun is null ? SendAsync(change, cancel) : AskAsync(DryRunOf(change, ReportDryRun), options: null, cancel);
 
-    private static MembershipClientOptions Checked(MembershipClientOptions options)
+    private static MembershipClientOptions CopyChecked(MembershipClientOptions options)
     {
         Required(options).Check();
-        return options;
+        return options with { Tls = options.Tls is { } tls ? tls with { } : null };
     }
 
     private ClientIdentity Admit(ClientIdentity identity) => identity.Caller is null || _channel is LocalChannel
@@ -311,6 +316,23 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
 
     private static async Task<ClientOutcome<T>> FinishAsync<T>(ValueTask<SendResult> asking, Call<T> query) =>
         (await asking.ConfigureAwait(false)).ToOutcome(query, sent: null);
+
+    // A replica cuts these lists into pages even without a limit. The result has the revision of the first page, so a watch from there misses nothing.
+    private async Task<ClientOutcome<ListPage<T>>> AskForPagesAsync<T>(Call<ListPage<T>> call, ListOptions? options, CancellationToken cancel)
+    {
+        var first = await AskAsync(call, options, cancel).ConfigureAwait(false);
+        if (options?.Limit is not null || first is not Done<ListPage<T>> { Answer: { Next: not null } page }) return first;
+        List<T> items = [.. page.Items];
+        while (page.Next is not null)
+        {
+            var outcome = await AskAsync(call, (options ?? new()) with { After = page.Next }, cancel).ConfigureAwait(false);
+            if (outcome is not Done<ListPage<T>> next) return outcome;
+            page = next.Answer;
+            items.AddRange(page.Items);
+        }
+
+        return new Done<ListPage<T>>(new([.. items], null), first.Revision, sent: null) { Age = first.Age };
+    }
 
     private static async IAsyncEnumerable<T> EnumerateAsync<T>(
         Func<ListOptions, CancellationToken, Task<ListPage<T>>> list,

@@ -32,7 +32,9 @@ internal static class MemberGenerators
 
     public static Gen<Command> Demote(Picker pick) => AboutMember(pick, Request.Demote);
 
-    public static Gen<Command> Transfer(Picker pick) => AboutMember(pick, Request.Transfer);
+    public static Gen<Command> Transfer(Picker pick) => Gen.Frequency(
+        (3, AboutMember(pick, Request.Transfer)),
+        (1, pick.Network().SelectMany(network => pick.Manage(network, Request.TransferToRegistry(network)))));
 
     /// <summary>Names a member, an outsider, or a node that waits with an invite or a join request.</summary>
     public static Gen<Command> SetMember(Picker pick) =>

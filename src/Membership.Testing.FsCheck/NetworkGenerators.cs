@@ -38,7 +38,7 @@ internal static class NetworkGenerators
 
     public static Gen<Command> Create(Picker pick) =>
         from name in Name(pick)
-        from creator in pick.Node()
+        from creator in Prefer<string?>(15, [null], () => pick.Node().Select(string? (node) => node))
         from rule in Rule(pick)
         from enterprise in Mostly
         from plain in TokenFor(pick, rule).Select(token => Request.Create(name, creator, rule, enterprise, token))

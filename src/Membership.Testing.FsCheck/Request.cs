@@ -86,13 +86,21 @@ internal sealed record Request(string Sender, string Words, Func<Lookup, Mutatio
 
     // Networks.
 
-    public static Request Create(string network, string creator, JoinRule rule, bool enterprise) =>
+    /// <summary>Creates a network. Without a creator, the registry owns it.</summary>
+    public static Request Create(string network, string? creator, JoinRule rule, bool enterprise) =>
         Create(network, creator, rule, enterprise, rule == JoinRule.Token ? Secret : null);
 
-    public static Request Create(string network, string creator, JoinRule rule, bool enterprise, string? token) => new(
+    public static Request Create(string network, string? creator, JoinRule rule, bool enterprise, string? token) => new(
         Admin,
-        $"create_network {Field.Quote(network)} creator={creator} rule={RuleText(rule)}{Option("token", token)}{(enterprise ? " enterprise" : "")}",
-        ids => new CreateNetwork { Name = network, Creator = ids.Node(creator), JoinRule = rule, JoinToken = TokenOrNone(token), Enterprise = enterprise })
+        $"create_network {Field.Quote(network)}{Option("creator", creator)} rule={RuleText(rule)}{Option("token", token)}{(enterprise ? " enterprise" : "")}",
+        ids => new CreateNetwork
+        {
+            Name = network,
+            Creator = creator is null ? null : ids.Node(creator),
+            JoinRule = rule,
+            JoinToken = TokenOrNone(token),
+            Enterprise = enterprise,
+        })
     {
         NewName = network,
     };
@@ -158,6 +166,9 @@ internal sealed record Request(string Sender, string Words, Func<Lookup, Mutatio
     public static Request Transfer(string network, string node) =>
         new(Admin, $"transfer_ownership {network} {node}", ids => new TransferOwnership(ids.Network(network), ids.Node(node)));
 
+    public static Request TransferToRegistry(string network) =>
+        new(Admin, $"transfer_ownership {network} to_registry", ids => new TransferOwnership(ids.Network(network), NodeId.Nobody) { ToRegistry = true });
+
     public static Request SetMember(string network, string node, Role role) =>
         new(Admin, $"set_member {network} {node} {Field.Quote(role.ToText())}", ids => new SetMember(ids.Network(network), ids.Node(node), role));
 
@@ -199,7 +210,7 @@ internal sealed record Request(string Sender, string Words, Func<Lookup, Mutatio
     public static Request CreateKey(string network, uint key, Expiry end = default) => new(
         Admin,
         $"create_join_key {network} {key} secret={Secret}{EndText(end)}",
-        ids => new CreateJoinKey(ids.Network(network), key, Token(Secret)) { Expiry = end });
+        ids => new CreateJoinKey(ids.Network(network), key, Token(Secret)) { Expiry = end, Uses = 0 });
 
     public static Request RevokeKey(string network, uint key) =>
         new(Admin, $"revoke_join_key {network} {key}", ids => new RevokeJoinKey(ids.Network(network), key));

@@ -14,10 +14,12 @@ internal sealed class Theme(Command[] opening, Subject subject, Limits? limits =
             .Select(version => new Lazy<History>(() => Open(opening, limits ?? History.Empty.State.Limits, (uint)version))),
     ];
 
-    public Arbitrary<History> OnNewestVersion => After(Gen.Constant(_openings[^1]));
+    public Arbitrary<History> OnNewestVersion => OnVersion(MembershipState.NewestVersion);
 
     /// <summary>Half of these histories run on an older state version, and use only the commands that it supports.</summary>
     public Arbitrary<History> OnAnyVersion => After(Gen.OneOf(Gen.Constant(_openings[^1]), Gen.Elements(_openings[..^1])));
+
+    public Arbitrary<History> OnVersion(uint version) => After(Gen.Constant(_openings[version - 1]));
 
     private static History Open(Command[] commands, Limits limits, uint version) => commands.Aggregate(
         History.Of(limits, version > 1 ? [new Upgrade(version)] : []), (history, command) => history.Supports(command) ? history.Then(command) : history);

@@ -43,7 +43,7 @@ internal static class Themes
         (20, Any), (2, NodeGenerators.Register), (4, NodeGenerators.Deregister), (4, NodeGenerators.SetExternalId), (13, MemberGenerators.Join),
         (9, MemberGenerators.Leave), (4, MemberGenerators.Kick), (6, MemberGenerators.Promote), (1, MemberGenerators.Demote), (4, MemberGenerators.Transfer),
         (9, MemberGenerators.SetMember), (3, ExpiryGenerators.SetMemberExpiry), (2, JoinGenerators.UseKey), (2, JoinGenerators.Decide),
-        (14, TransactionGenerator.Transaction), (14, Fleet),
+        (2, NetworkGenerators.Create), (14, TransactionGenerator.Transaction), (14, Fleet),
     ])));
 
     public static Theme Members { get; } = new(Town, new(34, Mix(

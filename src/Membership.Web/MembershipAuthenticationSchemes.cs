@@ -14,7 +14,8 @@ public static class MembershipAuthenticationSchemes
 {
     /// <summary>
     /// Adds the scheme <see cref="NodeSignatureOptions.Scheme"/> to a host with a replica. It accepts the current key of a node, and each signature once in the
-    /// whole cluster. For that, each request is one change in the log, which also renews an ephemeral node.
+    /// whole cluster. For that, each request is one change in the log, which also renews an ephemeral node. A node that is suspended, as a whole or in each
+    /// of its networks, is then rejected with <c>suspended</c>, except on the routes for renewals and peers.
     /// </summary>
     /// <param name="builder">The result of <c>AddAuthentication</c>.</param>
     /// <param name="configure">Sets the options; null for the defaults.</param>
@@ -31,8 +32,8 @@ public static class MembershipAuthenticationSchemes
     }
 
     /// <summary>
-    /// Adds the scheme <see cref="MemberCertificateOptions.Scheme"/> to a gateway without a replica. It accepts a certificate of membership of any network, in
-    /// a request that the certified key has signed. So let each route require its network by a <see cref="MemberRequirement"/>.
+    /// Adds the scheme <see cref="MemberCertificateOptions.Scheme"/> to a gateway without a replica. It accepts a certificate of membership in a request that
+    /// the certified key has signed, and only on routes whose policy names the certificate's network in a <see cref="MemberRequirement"/>.
     /// </summary>
     /// <param name="builder">The result of <c>AddAuthentication</c>.</param>
     /// <param name="configure">Sets the options; null for the defaults.</param>

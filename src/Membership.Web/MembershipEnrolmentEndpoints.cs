@@ -15,8 +15,9 @@ namespace Microsoft.AspNetCore.Builder;
 public static class MembershipEnrolmentEndpoints
 {
     /// <summary>
-    /// Serves <c>POST</c> with an <see cref="Enrolment"/> as its JSON body of at most 4 KiB. The route needs no credential, and has the limits of the
-    /// registry's own endpoint. Each rejection is returned with its code, as by <see cref="MembershipRouteConventions.WithMembershipProblems"/>.
+    /// Serves <c>POST</c> with an <see cref="Enrolment"/> as its JSON body of at most 4 KiB. The route needs no credential, requires HTTPS beyond
+    /// loopback, and has the limits of the registry's own endpoint. Each rejection is returned with its code, as by
+    /// <see cref="MembershipRouteConventions.WithMembershipProblems"/>.
     /// </summary>
     /// <remarks>
     /// Call <c>RequireAuthorization</c> or <c>AllowAnonymous</c> on the route or its group. Until then, a host with a fallback policy logs a warning at
@@ -56,6 +57,7 @@ public static class MembershipEnrolmentEndpoints
         RequestDelegate confirm = TypedResults.NoContent().ExecuteAsync;
         var route = endpoints.MapPost(pattern, confirm);
         route.Add(RouteDescriptions.DescribeRenewal);
-        return route.RequireAuthorization(policy => policy.AddAuthenticationSchemes(NodeSignatureOptions.Scheme).RequireAuthenticatedUser());
+        return route.WithMetadata(RoutePolicy.AdmitsSuspended)
+            .RequireAuthorization(policy => policy.AddAuthenticationSchemes(NodeSignatureOptions.Scheme).RequireAuthenticatedUser());
     }
 }

@@ -4,6 +4,7 @@ using Membership.Queries;
 using Membership.Registry;
 using Membership.Web;
 using Membership.Web.Api;
+using Membership.Web.Authentication;
 using Membership.Web.Http;
 using Membership.Web.OpenApi;
 using Microsoft.AspNetCore.Http;
@@ -94,7 +95,7 @@ public static class MembershipPeerEndpoints
         RequestDelegate follow = context => commands.FollowPeersAsync(context, route);
         var mapped = endpoints.MapGet(pattern, follow);
         mapped.Add(RouteDescriptions.DescribePeers);
-        return mapped.WithMetadata(new NoBody(), PeerRequests.Route)
+        return mapped.WithMetadata(new NoBody(), PeerRequests.Route, RoutePolicy.AdmitsSuspended)
             .RequireAuthorization(policy => policy.AddAuthenticationSchemes(NodeSignatureOptions.Scheme).RequireAuthenticatedUser());
     }
 

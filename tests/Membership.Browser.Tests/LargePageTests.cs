@@ -13,7 +13,8 @@ public sealed class LargePageTests(RunningCluster cluster, PageBrowser browser) 
     {
         var (owner, guest) = (await cluster.RegisterAsync(), await cluster.RegisterAsync());
         foreach (var numbers in Enumerable.Range(1, 10_000).Chunk(50))
-            await Task.WhenAll(numbers.Select(async number => (await cluster.Client.CreateNetworkAsync(new() { Creator = owner.Id, Name = $"n{number}" })).Require()));
+            await Task.WhenAll(numbers.Select(async number => (await cluster.Client.CreateNetworkAsync(
+                new() { Creator = owner.Id, Name = $"n{number}", JoinRule = JoinRule.Open })).Require()));
         var (last, inviter) = await cluster.CreateAsync(JoinRule.Invite);
         (await cluster.Client.InviteToNetworkAsync(last, inviter.Id, guest.Id)).Require();
         foreach (var width in new[] { 390, 1280 })

@@ -68,10 +68,11 @@ internal sealed class ServiceLoad : IAsyncDisposable
     {
         var owner = (await _client.RegisterNodeAsync(new(Convert.FromBase64String("jatIj3WJBo+9fQ33+rVj6kUTmH+xiq+FXpsGjQcxyh4=")))).Require().Node;
         await Task.WhenAll(
-            RepeatAsync("tcp", async name => await _client.CreateNetworkAsync(new() { Creator = owner, Name = name }) is { Code: not Code.Ok } refused ? $"{refused}" : null),
+            RepeatAsync("tcp", async name => await _client.CreateNetworkAsync(
+                new() { Creator = owner, Name = name, JoinRule = JoinRule.Open }) is { Code: not Code.Ok } refused ? $"{refused}" : null),
             RepeatAsync("https", async name =>
             {
-                using var answer = await _https.PostAsJsonAsync("create_network", new { node_id = owner.Value, name });
+                using var answer = await _https.PostAsJsonAsync("create_network", new { node_id = owner.Value, name, join_rule = "open" });
                 return answer.IsSuccessStatusCode ? null : await answer.Content.ReadAsStringAsync();
             }));
     }

@@ -30,7 +30,8 @@ for package in "${1:?name the folder of the packages}"/*.nupkg; do
     unzip -Z1 "$package" "$part" >/dev/null || { echo "$package has no $part"; exit 1; }
   done
   grep -Fq 'docs/README.md)' <<<"$(unzip -p "$package" README.md)" || { echo "The README of $package does not link to the manual"; exit 1; }
-  [ -f "${package%.nupkg}.snupkg" ] || { echo "$package has no symbols"; exit 1; }
+  # The analyzers embed their symbols.
+  [[ $package == */Membership.Analyzers.* ]] || [ -f "${package%.nupkg}.snupkg" ] || { echo "$package has no symbols"; exit 1; }
   check_bundled_licences "$package"
 done
 

@@ -179,7 +179,7 @@ install() {
 fill() {
   on a 'rm -f owner.pem
     key=$(membership node keygen owner.pem -o json | grep -o "[A-Za-z0-9+/]\{43\}=")
-    membership node register --public-key "$key" && membership network create ops --owner 1 --enterprise' >"$work/fill" || { cat "$work/fill"; return 1; }
+    membership node register --public-key "$key" && membership network create ops --owner 1' >"$work/fill" || { cat "$work/fill"; return 1; }
 }
 
 # A folder of its own keeps the files of openssl away from those in use.

@@ -45,8 +45,11 @@ echo "a-token-that-nobody-guesses" >tokens
 chmod 600 secret tokens
 cp "$1"/appsettings*.json .
 replicas=(a b c)
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 1 -subj /CN=registry -addext subjectAltName=IP:192.0.2.100 \
+  -keyout host.key -out host.pem 2>/dev/null
 for m in "${machines[@]}"; do
-  "$1/WebApplication" --environment "${replicas[m]}" --Urls "http://0.0.0.0:231${m}0" --AllowedHosts '127.0.0.1;192.0.2.100' \
+  "$1/WebApplication" --environment "${replicas[m]}" --Urls "http://127.0.0.1:231${m}0;https://192.0.2.100:231${m}0" --AllowedHosts '127.0.0.1;192.0.2.100' \
+    --Kestrel:Certificates:Default:Path "$PWD/host.pem" --Kestrel:Certificates:Default:KeyPath "$PWD/host.key" \
     --Membership:Bootstrap=true --Signatures:Hosts:0 192.0.2.100 >replica$m.log 2>&1 &
 done
 for m in "${machines[@]}"; do await "replica $m is healthy" curl -fs --noproxy '*' "http://127.0.0.1:231${m}0/health"; done
@@ -64,7 +67,7 @@ export JOIN_KEY
 program=$2
 agent() {
   echo $BASHPID >"agent$1.pid"
-  exec ip netns exec "m$1" env no_proxy=192.0.2.100 "$program" "http://192.0.2.100:231${1}0" web "wg$1" "$(cat "endpoint$1")"
+  exec ip netns exec "m$1" env no_proxy=192.0.2.100 SSL_CERT_FILE=host.pem "$program" "https://192.0.2.100:231${1}0" web "wg$1" "$(cat "endpoint$1")"
 }
 for m in "${machines[@]}"; do
   echo "192.0.2.$((m == 0 ? 99 : 10 + m)):51820" >endpoint$m

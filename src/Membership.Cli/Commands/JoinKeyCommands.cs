@@ -25,16 +25,16 @@ internal static class JoinKeyCommands
 
     private static readonly Option<Expiry?> End = new("--expires")
     {
-        Description = $"when the key expires: {Arguments.ExpiryForms} (default)",
+        Description = $"when the key expires: {Arguments.ExpiryForms} (default: 90d)",
         HelpName = "END",
         CustomParser = Parsing.OfTime(Parsing.Expiry, Arguments.ExpiryForms),
     };
 
     private static readonly Option<uint?> Uses = new("--uses")
     {
-        Description = "how many times the key can be used (default: unlimited)",
+        Description = "how many times the key can be used, or unlimited (default: 1)",
         HelpName = "N",
-        CustomParser = Parsing.Of<uint?>(word => Parsing.Number<uint>(word) is > 0 and var uses ? uses : null, "a number from 1"),
+        CustomParser = Parsing.Of<uint?>(ParseUses, "a number from 1, or unlimited"),
     };
 
     private static readonly Option<TimeSpan?> MemberLifetime = new("--member-lifetime")
@@ -48,7 +48,7 @@ internal static class JoinKeyCommands
 
     private static readonly Option<TimeSpan?> NodeLifetime = new("--node-lifetime")
     {
-        Description = "with --enrols: make new nodes ephemeral, with this lease TTL",
+        Description = "with --enrols, --uses and --expires: make new nodes ephemeral, with this lease TTL",
         HelpName = "TIME",
         CustomParser = Parsing.OfTime(Parsing.Lifetime, "a time such as 1d"),
     };
@@ -111,13 +111,13 @@ internal static class JoinKeyCommands
         var key = new NewJoinKey
         {
             Label = context.Get(Label),
-            Expiry = context.Get(End) ?? Expiry.Never,
-            Uses = context.Get(Uses) ?? 0,
+            Uses = context.Get(Uses),
             Tags = Parsing.List(context.Get(Tags)),
             MemberLifetime = context.Get(MemberLifetime),
             Enrols = context.Get(Enrols),
             NodeLifetime = context.Get(NodeLifetime),
         };
+        if (context.Get(End) is { } expiry) key = key with { Expiry = expiry };
         await context.ShowAsync(
             registry.Client.CreateJoinKeyAsync(context.Get(Network), key, context.Cancel),
             created => new()
@@ -132,10 +132,16 @@ internal static class JoinKeyCommands
                 { "enrols", created.Enrols },
                 { "node_lifetime_s", (long?)created.NodeLifetime?.TotalSeconds },
             }).ExplainTagsAsync(key.Tags);
-        if (key is { MemberLifetime: not null, Uses: not 1 })
+        if (key is { MemberLifetime: not null, Uses: > 1 })
             context.Terminal.WriteError($"warning: a guest can rejoin under a new key pair with a new lifetime, give each its own key with {Uses.Name} 1");
-        if (key.Uses > 0 && key.NodeLifetime < TimeSpan.FromDays(1))
+        if (key.Uses != NewJoinKey.Unlimited && key.NodeLifetime < TimeSpan.FromDays(1))
             context.Terminal.WriteError($"warning: a machine whose lease lapses cannot return once the key is used up, set {NodeLifetime.Name} to 1d or more");
+    }
+
+    private static uint? ParseUses(string word)
+    {
+        if (word == "unlimited") return NewJoinKey.Unlimited;
+        return Parsing.Number<uint>(word) is > 0 and var uses ? uses : null;
     }
 
     // The answer to a dry run has no date.

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Membership.Cli.Connections;
+using Membership.Cli.Errors;
 using Membership.Cli.Infrastructure;
 using Membership.Cli.Output;
 using Membership.Client;
@@ -11,8 +12,15 @@ internal static class MemberCommands
 {
     private static readonly Argument<IdOrName<NetworkId>> Network = Arguments.Network();
     private static readonly Argument<IdOrName<NodeId>> Node = Arguments.Node();
-    private static readonly Argument<IdOrName<NodeId>> NewOwner = Arguments.Node(description: "the member that becomes the owner");
     private static readonly SecretOption JoinToken = new("--join-token", "join token");
+    private static readonly Option<bool> ToRegistry = new("--to-registry") { Description = "make the registry the owner; registry admins only" };
+
+    private static readonly Argument<IdOrName<NodeId>> NewOwner = new("NODE")
+    {
+        Description = "the member that becomes the owner",
+        Arity = ArgumentArity.ZeroOrOne,
+        CustomParser = Parsing.Of<IdOrName<NodeId>>(IdOrName.ParseNode, IdOrName.NodeForms),
+    };
 
     private static readonly Option<string> Role = new("--role")
     {
@@ -87,17 +95,23 @@ internal static class MemberCommands
             "member tags", "Shows or changes a member's tags.", [Network, OneOrAll, NewTags, AddedTags, RemovedTags, ConnectionOptions.Consistency], TagsAsync),
 
         new ChangeCommand(
-            "member transfer-ownership", "Makes another member the owner of an enterprise network.", [Network, NewOwner, CommonOptions.Yes],
-            async (context, registry) =>
-            {
-                var (network, node) = (context.Get(Network), context.Get(NewOwner));
-                var owner = await RiskyChange.FindForQuestionAsync(context, registry, node);
-                context.Confirm($"node {node} {AccessWarning.WithName(owner, $"will own network {network}")}, and the old owner cannot undo this");
-                await context.ShowAsync(
-                    registry.Client.TransferOwnershipAsync(network, node, context.Cancel),
-                    done => new() { { "network_id", done.Network }, { "old_owner", done.OldOwner }, { "new_owner", done.NewOwner } });
-            }),
+            "member transfer-ownership", "Hands an enterprise network to another member, or any network to the registry.",
+            [Network, NewOwner, ToRegistry, CommonOptions.Yes], TransferAsync),
     ];
+
+    private static async Task TransferAsync(CommandContext context, RegistryConnection registry)
+    {
+        var (network, node) = (context.Get(Network), context.Find(NewOwner));
+        if (node is null != context.Get(ToRegistry))
+            throw ToolException.WrongArgument("the network needs exactly one new owner, give either NODE or --to-registry");
+        var owner = node is null ? null : await RiskyChange.FindForQuestionAsync(context, registry, node.Value);
+        var change = node is null ? $"the registry will own network {network}" : $"node {node} {AccessWarning.WithName(owner, $"will own network {network}")}";
+        context.Confirm($"{change}, and the old owner cannot undo this");
+        var transfer = node is null
+            ? registry.Client.TransferOwnershipToRegistryAsync(network, context.Cancel)
+            : registry.Client.TransferOwnershipAsync(network, node.Value, context.Cancel);
+        await context.ShowAsync(transfer, done => new() { { "network_id", done.Network }, { "old_owner", done.OldOwner }, { "new_owner", done.NewOwner } });
+    }
 
     private static Task LeaveAsync(CommandContext context, RegistryConnection registry)
     {

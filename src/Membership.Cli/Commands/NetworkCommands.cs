@@ -15,8 +15,8 @@ internal static class NetworkCommands
     private static readonly Argument<IdOrName<NetworkId>> Network = Arguments.Network();
     private static readonly Argument<string> Name = new("NAME") { Description = "1 to 63 characters of a-z 0-9 -, not starting or ending with -" };
 
-    private static readonly Option<IdOrName<NodeId>> Owner = Arguments.NodeOption("--owner", "the node that owns the network (required)", isRequired: true);
-    private static readonly Option<bool> IsEnterprise = new("--enterprise") { Description = "enable roles, kicks, invites and policies" };
+    private static readonly Option<IdOrName<NodeId>> Owner = Arguments.NodeOption("--owner", "the node that owns the network (default: the registry)");
+    private static readonly Option<bool?> IsEnterprise = new("--enterprise") { Description = "false to disable roles, kicks, invites and policies" };
     private static readonly Option<string> Rules = new("--rules") { Description = "the rules of a managed network (JSON)", HelpName = "FILE" };
     private static readonly Option<string> ExprPolicy = new("--expr-policy") { Description = "the expression policy (JSON)", HelpName = "FILE" };
     private static readonly SecretOption JoinToken = new("--join-token", "join token");
@@ -26,7 +26,7 @@ internal static class NetworkCommands
 
     private static readonly Option<JoinRule?> JoinRuleOption = new("--join-rule")
     {
-        Description = "open (default), token (requires a join token), invite or approval (both require --enterprise)",
+        Description = "invite (default), approval, token (requires a join token) or open (any registered node can see and join it)",
         HelpName = "open|token|invite|approval",
         CustomParser = Parsing.Of<JoinRule?>(word => ParseJoinRule(word), JoinRuleForms),
     };
@@ -136,15 +136,15 @@ internal static class NetworkCommands
 
     private static Task CreateAsync(CommandContext context, RegistryConnection registry)
     {
-        var rule = context.Get(JoinRuleOption) ?? JoinRule.Open;
+        var rule = context.Get(JoinRuleOption) ?? JoinRule.Invite;
         var network = new NewNetwork
         {
             Name = context.Get(Name),
-            Creator = context.Get(Owner)!.Value,
+            Creator = context.Get(Owner),
             JoinRule = rule,
             JoinToken = ReadJoinToken(context, rule, remedy: "set --join-rule token"),
             AdminToken = AdminToken.ReadNew(context),
-            Enterprise = context.Get(IsEnterprise),
+            Enterprise = context.Get(IsEnterprise) ?? true,
             Rules = context.Get(Rules) is { } rules ? NetworkFiles.ReadRules(rules) : null,
             ExprPolicy = context.Get(ExprPolicy) is { } document ? NetworkFiles.ReadExprPolicy(document) : null,
         };
@@ -170,9 +170,8 @@ internal static class NetworkCommands
 
     private static string? ReadJoinToken(CommandContext context, JoinRule rule, string remedy)
     {
-        if (rule == JoinRule.Open && JoinToken.IsGiven(context))
-            throw ToolException.WrongArgument($"a join token has no effect in an open network, {remedy} or give no token");
-        if (rule != JoinRule.Token) context.WarnIfGiven($"with the join rule {rule.ToText()}", JoinToken.Options);
+        if (rule != JoinRule.Token && JoinToken.IsGiven(context))
+            throw ToolException.WrongArgument($"a join token has no effect with the join rule {rule.ToText()}, {remedy} or give no token");
         return JoinToken.ReadNew(context);
     }
 

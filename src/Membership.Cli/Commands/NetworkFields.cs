@@ -22,6 +22,7 @@ internal static class NetworkFields
         { "rules", ToJson(network.Rules) },
         { "has_expr_policy", network.HasExprPolicy },
         { "peer_rules", network.PeerRules },
+        { "owned_by_registry", network.IsOwnedByRegistry },
     };
 
     /// <summary>Returns a network with the nodes that have set its tokens. A watch omits them, because its events do not keep them current.</summary>

@@ -18,10 +18,13 @@ internal static class NodeCommands
     private static readonly Argument<bool> TaskExec = Arguments.OnOff("whether the node executes tasks");
 
     private static readonly Option<PublicKey?> KeyFilter = Arguments.PublicKey("only the node that has or had this public key");
+    private static readonly Option<bool> IgnoreCase = new("--ignore-case") { Description = "ignore the case of ASCII letters in --external-id" };
+
     private static readonly Option<string> ExternalIdFilter = new("--external-id")
     {
-        Description = "only nodes with this external id (case-insensitive); slow, because it scans all nodes",
+        Description = "only nodes with this external id",
         HelpName = "ID",
+        CustomParser = Parsing.Of<string>(word => word.Length > 0 ? word : null, "an external id"),
     };
 
     private static readonly Option<PublicKey?> PublicKey = Arguments.PublicKey("the node's public key, 32 bytes in base64 (default: derived from --key)");
@@ -63,11 +66,16 @@ internal static class NodeCommands
             }),
 
         new RegistryCommand(
-            "node list", "Lists nodes with their keys and external ids. Registry admins only.", [KeyFilter, ExternalIdFilter, ConnectionOptions.Consistency],
+            "node list", "Lists nodes with their keys and external ids. Registry admins only.",
+            [KeyFilter, ExternalIdFilter, IgnoreCase, ConnectionOptions.Consistency],
             (context, registry) =>
             {
-                var selection = new NodeSelection(context.Get(KeyFilter), context.Get(ExternalIdFilter));
-                if (selection.ExternalId is "") context.Terminal.WriteError("warning: --external-id is empty, so it selects every node without an external id");
+                var selection = NodeSelection.All with
+                {
+                    PublicKey = context.Get(KeyFilter),
+                    ExternalId = context.Get(ExternalIdFilter),
+                    Exact = !context.Get(IgnoreCase),
+                };
                 var nodes = registry.Client.EnumerateNodesAsync(selection, registry.ReadOptions, context.Cancel).Select(node => new Fields
                 {
                     { "node_id", node.Address.Node },

@@ -9,10 +9,10 @@ namespace Membership.Client;
 public sealed record ClientTls
 {
     /// <summary>The trusted certificate authorities. If null (default), the client trusts the authorities of the operating system.</summary>
-    public X509Certificate2Collection? Authorities { get; init; }
+    public X509Certificate2Collection? Authorities { get; set; }
 
     /// <summary>The name that each certificate must contain. If null (default), each certificate must contain the host name of its replica.</summary>
-    public string? ServerName { get; init; }
+    public string? ServerName { get; set; }
 
     internal SslClientAuthenticationOptions ToOptions(string host)
     {

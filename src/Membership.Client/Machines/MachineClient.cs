@@ -26,6 +26,7 @@ public sealed class MachineClient : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(key);
         ArgumentNullException.ThrowIfNull(options);
+        options = options.Copy();
         options.Validate();
         var hosts = new HostHandler(key, options);
         Http = new(hosts) { BaseAddress = hosts.BaseAddress, DefaultRequestVersion = HttpVersion.Version20 };

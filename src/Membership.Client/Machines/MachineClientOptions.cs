@@ -6,49 +6,57 @@ namespace Membership.Client;
 /// <summary>Configures a <see cref="MachineClient"/>. Routes are relative to the host's address.</summary>
 public sealed class MachineClientOptions
 {
-    /// <summary>The base addresses of the hosts, or of a proxy in front of them. Use HTTPS, because an enrolment contains the join key.</summary>
-    public required IReadOnlyList<Uri> Hosts { get; init; }
+    /// <summary>The base addresses of the hosts, or of a proxy in front of them. Beyond loopback, they must use HTTPS.</summary>
+    public required IReadOnlyList<Uri> Hosts { get; set; }
+
+    /// <summary>Allows plain HTTP to other machines, where anyone on the network can read the join key. The host needs <c>InsecurePlaintext</c>.</summary>
+    public bool AllowPlaintextTokens { get; set; }
 
     /// <summary>A join key that allows enrolment.</summary>
-    public required string JoinKey { get; init; }
+    public required string JoinKey { get; set; }
 
     /// <summary>The expected cluster id, or null. If it is missing or outdated, the first enrolment is rejected, and the client adopts the host's id.</summary>
-    public string? Cluster { get; init; }
+    public string? Cluster { get; set; }
 
     /// <summary>The route of <c>MapMembershipEnrolment</c>. Defaults to <c>enrol</c>.</summary>
-    public string EnrolmentRoute { get; init; } = "enrol";
+    public string EnrolmentRoute { get; set; } = "enrol";
 
     /// <summary>The route of <c>MapMembershipPeers</c>. Defaults to <c>peers</c>. Routes may contain <c>{network}</c> and <c>{node}</c>.</summary>
     /// <remarks>Their values come from the enrolment response, which must then have the properties <c>network</c> and <c>node</c>.</remarks>
-    public string PeersRoute { get; init; } = "peers";
+    public string PeersRoute { get; set; } = "peers";
 
     /// <summary>The route of <c>MapMembershipRenewal</c>, or any other that accepts a signed POST without a body. Defaults to <c>me/renewal</c>.</summary>
-    public string RenewalRoute { get; init; } = "me/renewal";
+    public string RenewalRoute { get; set; } = "me/renewal";
 
     /// <summary>Returns the node id in the host's JSON for a peer. By default, it reads the property <c>node</c>.</summary>
-    public Func<JsonElement, NodeId> IdOfPeer { get; init; } = static peer =>
+    public Func<JsonElement, NodeId> IdOfPeer { get; set; } = static peer =>
         HostJson.FindId(peer, "node") is { } id ? new(id) : throw new JsonException("A peer has no property 'node'. Add it on the host, or set IdOfPeer.");
 
     /// <summary>The state that the application saved in an earlier run with the same key, or null.</summary>
-    public MachineState? SavedState { get; init; }
+    public MachineState? SavedState { get; set; }
 
     /// <summary>The longest time between two renewals, from one second to one day. Defaults to five minutes.</summary>
-    public TimeSpan RenewalIntervalMax { get; init; } = TimeSpan.FromMinutes(5);
+    public TimeSpan RenewalIntervalMax { get; set; } = TimeSpan.FromMinutes(5);
 
     /// <summary>Sends the requests, and must not follow redirects. The caller disposes it. If null, the client creates its own.</summary>
-    public HttpMessageHandler? Handler { get; init; }
+    public HttpMessageHandler? Handler { get; set; }
 
     /// <summary>The clock for signatures, timeouts and delays.</summary>
-    public TimeProvider TimeProvider { get; init; } = TimeProvider.System;
+    public TimeProvider TimeProvider { get; set; } = TimeProvider.System;
 
     /// <summary>Receives a warning for each failed attempt, or is null.</summary>
-    public ILogger? Logger { get; init; }
+    public ILogger? Logger { get; set; }
+
+    /// <summary>Returns a copy that the caller cannot change.</summary>
+    internal MachineClientOptions Copy() => (MachineClientOptions)MemberwiseClone();
 
     /// <exception cref="ArgumentException">An option is invalid.</exception>
     internal void Validate()
     {
         if (Hosts is not { Count: > 0 } || Hosts.Any(host => host is not { IsAbsoluteUri: true, Scheme: "http" or "https" }))
             throw new ArgumentException("Hosts needs at least one address, and each must begin with https:// or http://.");
+        if (!AllowPlaintextTokens && Hosts.FirstOrDefault(host => host is { Scheme: "http", IsLoopback: false }) is { } exposed)
+            throw new ArgumentException($"{exposed} would receive the join key without TLS. Use https://, or set AllowPlaintextTokens on a trusted network.");
         ArgumentException.ThrowIfNullOrWhiteSpace(JoinKey);
         ArgumentNullException.ThrowIfNull(EnrolmentRoute);
         ArgumentNullException.ThrowIfNull(PeersRoute);

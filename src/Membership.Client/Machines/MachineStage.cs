@@ -72,7 +72,7 @@ internal sealed record MachineStage(MachineState State)
     public MachineStage Rejected(Exception failure) => failure switch
     {
         MembershipRequestException { Code: Code.WrongCluster } => this with { IsOwnRegistry = false },
-        MembershipRequestException { Code: var code } when PeerSource.EndsAccess(code) => WithoutAccess().With(Following, failure),
+        MembershipRequestException { Code: var code } when code is Code.Suspended || PeerSource.EndsAccess(code) => WithoutAccess().With(Following, failure),
         MembershipRequestException { Field: var name } when name == Field.Cursor.Name => this with { State = State with { Cursor = null } },
 
         // Without a cursor, a host cannot tell a machine that has lost its access from one that never had any.

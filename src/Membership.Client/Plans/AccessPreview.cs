@@ -123,6 +123,13 @@ internal sealed class AccessPreview
     {
         foreach (var change in _change.Events.OfType<OwnerChanged>().Where(one => one.Network == Id && _change.Leaving.Contains(one.OldOwner)))
         {
+            if (change.NewOwner.IsNobody)
+            {
+                var remedy = $"a registry admin can name another with 'membership member set {Id} NODE owner'";
+                _warnings.Add(new(null, $"the registry becomes the owner in place of node {change.OldOwner}", remedy));
+                continue;
+            }
+
             var successor = await _reads.NodeAsync(change.NewOwner).ConfigureAwait(false);
             var text = AccessWarning.WithName(successor, $"becomes the owner in place of node {change.OldOwner}");
             _warnings.Add(new(change.NewOwner, text, $"a registry admin can choose another with 'membership member set {Id} NODE owner'"));

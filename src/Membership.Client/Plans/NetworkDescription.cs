@@ -10,10 +10,10 @@ public sealed record NetworkDescription(string Name)
     /// <summary>An earlier name. A network with that name is renamed, and keeps its id, its addresses and all its content.</summary>
     public string? RenamedFrom { get; init; }
 
-    /// <summary>The join rule. A new network needs one. A change to <see cref="JoinRule.Token"/> sets a random token that nobody knows.</summary>
+    /// <summary>The join rule; a new network defaults to invites. A change to <see cref="JoinRule.Token"/> sets a random token that nobody knows.</summary>
     public JoinRule? JoinRule { get; init; }
 
-    /// <summary>The enterprise flag.</summary>
+    /// <summary>The enterprise flag; a new network defaults to true.</summary>
     public bool? Enterprise { get; init; }
 
     /// <summary>The maximum number of members; 0 for no limit.</summary>
@@ -34,7 +34,7 @@ public sealed record NetworkDescription(string Name)
     /// <summary>The pre-assigned roles.</summary>
     public IReadOnlyList<PreAssignment>? Roles { get; init; }
 
-    /// <summary>The members. A new network needs an owner among them.</summary>
+    /// <summary>The members. The registry owns a new network that has no owner among them.</summary>
     public IReadOnlyList<MemberDescription>? Members { get; init; }
 
     /// <summary>The peer rules. An export always sets them, so that applying it also restores the default.</summary>

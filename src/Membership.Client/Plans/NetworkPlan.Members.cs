@@ -5,6 +5,8 @@ namespace Membership.Client;
 
 internal sealed partial class NetworkPlan
 {
+    private const string OrRegistry = "unless a registry admin first hands the network to the registry";
+
     // The members after the steps so far.
     private readonly Dictionary<NodeId, (Role Role, IReadOnlyList<string> Tags)> _members;
 
@@ -24,7 +26,7 @@ internal sealed partial class NetworkPlan
     // The present owner, when the described one has expired or is gone.
     private NodeId? _successor;
 
-    /// <summary>The listed members that the plan could do without. An owner is not among them, because its departure promotes another member.</summary>
+    /// <summary>The listed members that the plan could do without. An owner is not among them, because its departure passes the network on.</summary>
     public IEnumerable<MemberDescription> SkippableMembers
     {
         get
@@ -96,7 +98,10 @@ internal sealed partial class NetworkPlan
     private void MakeRoom(NodeId? owner)
     {
         var (listed, former, removed) = (_listed.Select(member => member.Node).ToHashSet(), _formerOwner = Owner, FindRemoved());
-        if (owner is null && (former is { } stays ? removed.Contains(stays) : listed.Count > 0)) throw Fault("members", "one of them needs the role owner");
+
+        // Up to state version 13, an empty network has no owner, and the first member to join would get that role.
+        var lacksOwner = former is { } stays ? removed.Contains(stays) : listed.Count > 0 && _info is { IsOwnedByRegistry: false };
+        if (owner is null && lacksOwner) throw Fault("members", $"one of them needs the role owner, {OrRegistry}");
 
         var (count, max) = (_members.Count - removed.Count + listed.Count(node => !_members.ContainsKey(node)), _wanted.MaxMembers ?? _now.MaxMembers);
         if (max > 0 && count > max) throw Fault("max_members", $"the network would have {count} members, and allows {max}");
@@ -185,7 +190,7 @@ internal sealed partial class NetworkPlan
         var node = member.Node;
         var isMember = _members.TryGetValue(node, out var held);
         if (held.Role == role && isMember) return;
-        if (held.Role == Role.Owner) throw Fault("role", "another member needs the role owner", node);
+        if (held.Role == Role.Owner) throw Fault("role", $"another member needs the role owner, {OrRegistry}", node);
         if (isMember) Note($"role: {(wasOwner ? Role.Owner : held.Role).ToText()} -> {role.ToText()}", node);
         else Note($"joins as {role.ToText()}", node, AccessEffect.Gains);
         if (isMember && role == Role.Member) Removes(all => all.OfMember(node, leaves: false));

@@ -194,12 +194,13 @@ internal sealed partial class NetworkPlan
     {
         var plan = new NetworkPlan(wanted, held, basis, order);
         plan.SetName(isNew: held is null);
-        var enterprise = wanted.Enterprise ?? plan._now.Enterprise!.Value;
-        if (!enterprise && (wanted.JoinRule ?? plan._now.JoinRule)?.HasInvites() is true) throw plan.Fault("enterprise", "this join rule needs the value true");
+        var enterprise = wanted.Enterprise ?? held?.Settings.Enterprise ?? true;
+        var rule = wanted.JoinRule ?? held?.Settings.JoinRule ?? JoinRule.Invite;
+        if (!enterprise && rule.HasInvites()) throw plan.Fault("enterprise", "this join rule needs the value true");
         if (enterprise != plan._now.Enterprise) plan.Note($"enterprise: {(enterprise ? "on" : "off")}");
 
         var owner = plan.FindOwner();
-        if (held is null) plan.Create(owner, enterprise);
+        if (held is null) plan.Create(owner, rule, enterprise);
         else if (wanted.Rules is { } rules && rules != held.Settings.Rules) throw plan.Fault("rules", "they cannot change after the creation of the network");
 
         // Strangers must not join under the former peer rules.
@@ -256,13 +257,12 @@ internal sealed partial class NetworkPlan
         if (NameRules.FindNetworkNameProblem(Name) is { } problem) throw Fault("name", $"{char.ToLowerInvariant(problem[0])}{problem[1..^1]}");
     }
 
-    private void Create(NodeId? owner, bool enterprise)
+    private void Create(NodeId? owner, JoinRule rule, bool enterprise)
     {
         CheckName();
-        var rule = _wanted.JoinRule ?? throw Fault("join_rule", "a new network needs it");
         var network = new NewNetwork
         {
-            Creator = owner ?? throw Fault("members", "a new network needs one with the role owner"),
+            Creator = owner,
             Name = Name,
             JoinRule = rule,
             JoinToken = TokenFor(rule),
@@ -272,12 +272,19 @@ internal sealed partial class NetworkPlan
         };
         var first = Steps.Count;
         var growth = PlanLimits.NetworkBytes + RecordBytes.Of(Name) + PlanLimits.BytesOf([]) + (_wanted.ExprPolicy?.Length ?? 0);
-        Steps.Add(new(new(Name, null, "name"), (all, _) => all.CreateNetwork(network), [network.Creator], network.ExprPolicy?.Length ?? 0) { Growth = growth });
+        NodeId[] named = owner is null ? [] : [owner.Value];
+        Steps.Add(new(new(Name, null, "name"), (all, _) => all.CreateNetwork(network), named, network.ExprPolicy?.Length ?? 0) { Growth = growth });
         Changes.Insert(0, new(Name, null, AccessEffect.None, $"is created, join rule {TextOf(rule)}"));
         if (network.ExprPolicy is not null) Note("expression policy is set");
-        Note("joins as owner", owner, AccessEffect.Gains);
         _now = _now with { JoinRule = rule, Enterprise = enterprise, ExprPolicy = _wanted.ExprPolicy ?? "" };
-        _members[network.Creator] = (Role.Owner, []);
+        if (owner is null)
+        {
+            Note("is owned by the registry");
+            return;
+        }
+
+        Note("joins as owner", owner, AccessEffect.Gains);
+        _members[owner.Value] = (Role.Owner, []);
         SetFirstTerms(_listed.First(member => member.Node == owner), first);
     }
 

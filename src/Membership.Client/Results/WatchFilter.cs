@@ -34,8 +34,8 @@ public sealed record WatchFilter
     public TimeSpan Wait { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// The cluster that the first revision comes from: <see cref="WatchItem.Cluster"/> of the last item of an earlier watch. If the registry was restored since
-    /// then, the watch begins with the <see cref="PresentState"/>. Null (default) for the current cluster.
+    /// The cluster that the first revision comes from: <see cref="WatchItem.Cluster"/> of the last item of an earlier watch. If it is not the current cluster,
+    /// the watch begins with the <see cref="PresentState"/>. An ordinary restore is detected without it. Null (default) for the current cluster.
     /// </summary>
     public string? HistoryOf { get; init; }
 

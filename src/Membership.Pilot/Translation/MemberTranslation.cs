@@ -75,7 +75,7 @@ internal sealed class MemberTranslation(StateFile file, NodeTranslation nodes, D
         }
     }
 
-    // An owner that left an enterprise network had no successor. Directories and pre-assignments could make several owners.
+    // An owner that left an enterprise network had no successor. Directories and pre-assignments could make several owners. Returns 0 for the registry.
     private uint ChooseOwner(StoredNetwork stored, List<uint> members)
     {
         var id = new NetworkId(stored.Id);
@@ -93,15 +93,11 @@ internal sealed class MemberTranslation(StateFile file, NodeTranslation nodes, D
         }
 
         var admin = members.Find(node => stored.Roles.GetValueOrDefault(node) == Role.Admin);
-        var owner = admin == 0 ? members[0] : admin;
         var hadOwner = stored.Members.Exists(node => stored.Roles.GetValueOrDefault(node) == Role.Owner);
         var reason = hadOwner ? $"The owner of network {id} is left out" : $"Network {id} had no owner";
-        notes.AddMember(
-            PilotImportCodes.OwnerChosen,
-            id,
-            new(owner),
-            $"{reason}. Node {owner} becomes the owner, as the {(admin == 0 ? "member" : "admin")} that joined first.");
-        return owner;
+        var successor = admin == 0 ? "It has no admin, so the registry becomes the owner." : $"Node {admin} becomes the owner, as the admin that joined first.";
+        notes.AddMember(PilotImportCodes.OwnerChosen, id, new(admin), $"{reason}. {successor}");
+        return admin;
     }
 
     private ImmutableArray<string> TranslateTags(StoredNetwork stored, uint node)

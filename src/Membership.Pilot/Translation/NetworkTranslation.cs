@@ -81,9 +81,8 @@ internal sealed class NetworkTranslation
             _notes.AddNetwork(
                 PilotImportCodes.NetworkEmpty,
                 id,
-                $"{reason}. The first node that joins becomes its owner, so the network is closed with a token that nobody knows. "
-                + "Do not open it while it is empty. To seat its owner later, set a join token that only the admin knows, let the owner join with it, and then "
-                + "set the join rule. To seat its owner with the import, import again with an owner for this network.");
+                $"{reason}. The registry owns the network, which is closed with a token that nobody knows. A registry admin can add members or set "
+                + "another join rule. To give it an owner, import again with one for this network.");
             return Closed();
         }
 

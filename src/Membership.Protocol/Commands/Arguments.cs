@@ -16,6 +16,7 @@ internal static class Arguments
     {
         Seconds(Required(key).MemberLifetime);
         Seconds(key.NodeLifetime);
+        if (key.Uses == 0) throw new ArgumentOutOfRangeException(nameof(key), "A join key needs at least one use. For any number, use NewJoinKey.Unlimited.");
         return key with { Tags = [.. key.Tags] };
     }
 

@@ -95,7 +95,7 @@ internal static class Field
     public static readonly NamedField Entries = new("entries", "The newest audit records.");
     public static readonly Field<string> Error = new("error", FieldTypes.Text, "The error message.", Quoted("network not found"));
     public static readonly NamedField Events = new("events", "The events, in revision order.");
-    public static readonly Field<bool> Exact = new("exact", FieldTypes.Flag, "True to match external_id case-sensitively.", "true");
+    public static readonly Field<bool> Exact = new("exact", FieldTypes.Flag, "False to ignore the case of ASCII letters in external_id. Default true.", "true");
     public static readonly Field<bool> Existing = new("existing", FieldTypes.Flag, "True when the record existed before the change.", "false");
     public static readonly Field<long> ExpiresAt = new(
         "expires_at", FieldTypes.Seconds, "The expiry, in Unix seconds. In a request, 0 means no expiry.", "1795436000");
@@ -210,7 +210,7 @@ internal static class Field
     public static readonly Field<string> NewKeyProof = new(
         "new_key_proof", FieldTypes.Text, "The new key's signature of rotate_node_key:CLUSTER:NODE:PUBLIC_KEY, in base64.",
         Quoted("ixldrVor1wZYOGCy1KoATe/YeiXUMnYzbpxYqjyLcIcKZv+I2V0NgyU1erFezlJjuvd1eLZT/6eKry6N6EOhDw=="));
-    public static readonly Field<NodeId> NewOwner = new("new_owner", FieldTypes.AnyNode, "The new owner.", "2");
+    public static readonly Field<NodeId> NewOwner = new("new_owner", FieldTypes.AnyNode, "The new owner, or 0 for the registry.", "2");
     public static readonly Field<NodeId> NewOwnerId = new("new_owner_id", FieldTypes.Node, "The member that becomes the owner.", "2");
     public static readonly Field<PageCursor> Next = new("next", FieldTypes.Cursor, "Present when another page follows. Send it as after.", Quoted("12"));
     public static readonly Field<ulong> NextRevision = new("next_revision", FieldTypes.ULong, "The from_revision of the next request.", "13");
@@ -221,7 +221,9 @@ internal static class Field
     public static readonly NamedField Nodes = new("nodes", "The members.");
     public static readonly Field<ulong> Number = new("number", FieldTypes.ULong, "The position of the record in the audit trail.", "7");
     public static readonly Field<long> Offset = new("offset", FieldTypes.Long, "The position in the snapshot.", "0");
-    public static readonly Field<NodeId> OldOwner = new("old_owner", FieldTypes.AnyNode, "The former owner.", "1");
+    public static readonly Field<NodeId> OldOwner = new("old_owner", FieldTypes.AnyNode, "The former owner, or 0 for the registry.", "1");
+    public static readonly Field<bool> OwnedByRegistry = new(
+        "owned_by_registry", FieldTypes.Flag, "True when the registry owns the network, so that no member is its owner.", "true");
     public static readonly Field<ulong> RetryAfterMs = new(
         "retry_after_ms", FieldTypes.ULong,
         "How long to wait before retrying, in ms. Sent with rate_limited and too_many_sessions, and with overloaded when load is shed.", "250");
@@ -267,7 +269,7 @@ internal static class Field
     public static readonly Field<long> RemovedAt = new("removed_at", FieldTypes.Seconds, "When the machine departed, in Unix seconds.", "1763900000");
     public static readonly Field<string> Renewal = new("renewal", FieldTypes.Text, "Present when a certificate needs renewal: soon or urgent.", Quoted("soon"));
     public static readonly Field<long> RenewedAt = new(
-        "renewed_at", FieldTypes.Seconds, "When an ephemeral node last renewed, in Unix seconds. A cluster outage moves it later.", "1763900000");
+        "renewed_at", FieldTypes.Seconds, "When an ephemeral node last renewed, in Unix seconds. Absent until its first renewal.", "1763900000");
     public static readonly Field<string> Replica = new("replica", FieldTypes.Text, "The id of the replica.", Quoted("a"));
     public static readonly NamedField Replicas = new("replicas", "The replicas.");
     public static readonly Field<string> RequestId = new(
@@ -330,6 +332,7 @@ internal static class Field
         "unique", FieldTypes.Flag, "True if no two values with this name may be equal. Member values are unique within their network.", "false");
     public static readonly Field<string> Use = new("use", FieldTypes.Text, "The purpose of the key.", Quoted("sig"));
     public static readonly Field<uint> Used = new("used", FieldTypes.UInt, "The number of nodes that the key has admitted.", "0");
+    public static readonly Field<bool> ToRegistry = new("to_registry", FieldTypes.Flag, "True to hand the network to the registry.", "true");
     public static readonly Field<uint> Uses = new("uses", FieldTypes.UInt, "How many nodes the key can admit, or 0 for unlimited.", "1");
     public static readonly NamedField Value = new("value", "The value.");
     public static readonly Field<ImmutableArray<string>> ValueNames = new(

@@ -4,6 +4,7 @@ using Membership.Client;
 using Membership.Events;
 using Membership.Protocol.Answers;
 using Membership.Protocol.Forms;
+using Membership.Protocol.Json;
 using Membership.Protocol.Requests;
 using Membership.Queries;
 using static Membership.Protocol.Commands.AnswerParts;
@@ -13,7 +14,10 @@ namespace Membership.Protocol.Commands;
 /// <summary>The commands for the audit trail and for events.</summary>
 internal static class HistoryCommands
 {
+    private const string UnknownAction = "names an action that no event has: see the event reference";
+
     private static readonly Field<ulong> AfterNumber = Field.After.As(FieldTypes.ULong);
+    private static readonly Field<string> KnownAction = Field.Action.As(new TextType(EventReader.IsAction, UnknownAction));
     private static readonly Field<RequestId> IdOfRequest = Field.RequestId.As(FieldTypes.Text.Map<RequestId>(id => id.ToString(), RequestId.TryParse));
 
     internal static readonly Shape<AppliedEvent, WatchedEvent> Event = new("Event", a => new(
@@ -45,7 +49,7 @@ internal static class HistoryCommands
             {
                 Network = f.Maybe(Field.NetworkId, i => i?.Network),
                 Node = f.Maybe(Field.NodeId, i => i?.Node),
-                Action = f.Maybe(Field.Action, i => i?.Action),
+                Action = f.Maybe(KnownAction, i => i?.Action),
                 FromRevision = f.Maybe(Field.FromRevision, i => i?.FromRevision),
             },
             f.Limit(),
@@ -64,7 +68,7 @@ internal static class HistoryCommands
         "watch", "Waits for events.",
         request: f => new(
             f.Take(Field.FromRevision, w => w.FromRevision), f.Maybe(Field.NetworkId, w => w.Id), f.Maybe(Field.NodeId, w => w.Node),
-            f.Maybe(Field.Actions, w => w.Actions.IsEmpty ? null : w.Actions) ?? [], f.Take(Field.Max, w => w.Max), f.Take(Field.WaitMs, w => w.WaitMs))
+            Actions(f), f.Take(Field.Max, w => w.Max), f.Take(Field.WaitMs, w => w.WaitMs))
         {
             HistoryOf = f.Maybe(Field.HistoryOf, w => w.HistoryOf),
             IsFollowed = f.IfTrue(Field.Follow, w => w.IsFollowed),
@@ -75,6 +79,13 @@ internal static class HistoryCommands
     {
         IsPlain = false,
     };
+
+    private static ImmutableArray<string> Actions(Fields<Watch> f)
+    {
+        var actions = f.Maybe(Field.Actions, w => w.Actions.IsEmpty ? null : w.Actions) ?? [];
+        if (!actions.Distinct().All(EventReader.IsAction)) f.Message.Refuse(new FieldProblem(Field.Actions.Name, UnknownAction));
+        return actions;
+    }
 
     private static WatchPage Page(Fields<FoundEvents> a)
     {

@@ -20,6 +20,7 @@ internal static class MemberCommands
     private const int TagsMax = 600_000;
 
     private static readonly Field<string> KeyText = Field.PublicKey.As(FieldTypes.Text);
+    private static readonly Field<string> SomeExternalId = Field.ExternalId.As(new TextType(id => id.Length > 0, "must not be empty: omit it to select all"));
     private static readonly Field<MemberCursor> AfterMember = Field.After.As(
         new PositionType<MemberCursor>(revision => new(NodeId.Nobody, revision), uint.MaxValue, id => new(new((uint)id))));
 
@@ -90,12 +91,16 @@ internal static class MemberCommands
         Challenge = m => LegacyChallenge.ForRole(m.Node, node => SignedText.DemoteMember(node, m.Network, m.Target)),
     };
 
-    public static readonly Change<Targeted, TransferOwnership, OwnershipTransfer> TransferOwnership = new(
-        "transfer_ownership", "Transfers network ownership to another member.", Credential.Any, CommandOrder.Pipelined,
-        request: f => new TransferOwnership(f.MutatedNetwork(i => i.Network), f.Take(Field.NewOwnerId, i => i.Target), f.ActingNode()),
+    public static readonly Change<(NetworkRef Network, NodeId? Target), TransferOwnership, OwnershipTransfer> TransferOwnership = new(
+        "transfer_ownership", "Transfers network ownership to another member or to the registry.", Credential.Any, CommandOrder.Pipelined,
+        request: f => new TransferOwnership(f.MutatedNetwork(i => i.Network), f.Maybe(Field.NewOwnerId, i => i.Target) ?? default, f.ActingNode())
+        {
+            ToRegistry = f.IfTrue(Field.ToRegistry, i => i.Target is null),
+        },
         answer: a => new(a.Network(x => x.Mutation.Network), a.Take(Field.OldOwner, x => x.Results.Node), a.Take(Field.NewOwner, x => x.Mutation.NewOwner)))
     {
         Challenge = m => LegacyChallenge.ForRole(m.Node, node => SignedText.TransferOwnership(node, m.Network, m.NewOwner)),
+        Example = Field.NewOwnerId,
     };
 
     public static readonly Change<(NetworkRef Network, NodeId Target, Role Role), SetMember, MemberRole> SetMember = new(
@@ -110,7 +115,7 @@ internal static class MemberCommands
 
     public static readonly Change<(NetworkRef Network, NodeId Target, Expiry Expiry), SetMemberExpiry, MemberExpiry> SetMemberExpiry = new(
         "set_member_expiry", "Sets or clears a membership's expiry.", Credential.Any, CommandOrder.Pipelined,
-        request: f => new SetMemberExpiry(f.MutatedNetwork(i => i.Network), f.Target(i => i.Target), f.Expiry(i => i.Expiry, isRequired: true), f.ActingNode()),
+        request: f => new SetMemberExpiry(f.MutatedNetwork(i => i.Network), f.Target(i => i.Target), f.Expiry(i => i.Expiry), f.ActingNode()),
         answer: a => new(a.Network(x => x.Mutation.Network), a.Take(Field.Target, x => x.Mutation.Target), a.NewExpiry()))
     {
         Example = Field.ExpiresInS,
@@ -187,20 +192,20 @@ internal static class MemberCommands
     private static NodeSelection? Selection(Fields<NodeSelection?> f)
     {
         var details = f.IfTrue(Field.Details, s => s is not null);
-        var (key, externalId) = (f.Maybe(KeyText, s => s?.PublicKey?.ToString()), f.Maybe(Field.ExternalId, s => s?.ExternalId));
-        var isExact = f.IfTrue(Field.Exact, s => s is { Exact: true });
+        var (key, externalId) = (f.Criterion(KeyText, s => s?.PublicKey?.ToString()), f.Criterion(SomeExternalId, s => s?.ExternalId));
+        var isExact = f.Maybe(Field.Exact, s => s?.ExternalId is null ? null : s.Exact) ?? true;
         if (!details && key is null && externalId is null) return null;
 
         // A key that cannot be parsed becomes a key that no node can have.
         _ = PublicKey.TryParse(key, out var read);
-        return new(key is null ? null : read, externalId) { Exact = isExact };
+        return NodeSelection.All with { PublicKey = key is null ? null : read, ExternalId = externalId, Exact = isExact };
     }
 
     // A caller that selects one member and receives all of them would take each of them for a match.
     private static Found<Page<MemberAnswer, MemberCursor>> FindNodes(ListNodes q, Viewer state)
     {
         if (q is { Id.IsBackbone: true, Selection: { } selection }) return Whole(state.ListAllNodes(selection, q.Limit ?? NodesMax, q.After), q.Limit);
-        NamedField? selector = q.Selection switch { ({ }, _) => Field.PublicKey, (_, { }) => Field.ExternalId, _ => null };
+        NamedField? selector = q.Selection switch { { PublicKey: not null } => Field.PublicKey, { ExternalId: not null } => Field.ExternalId, _ => null };
         return selector is null
             ? Whole(state.ListNodes(q.Id, q.Limit ?? NodesMax, q.After), q.Limit)
             : ErrorAnswer.From(RequestFault.Argument(selector.Name) with { Problem = "selects nodes only in the backbone: set network_id to 0" });

@@ -15,7 +15,9 @@ namespace Membership.Protocol.Commands;
 internal static class NetworkCommands
 {
     /// <summary>The problem of a request whose join token would protect nothing.</summary>
-    private static readonly FieldProblem UnusedToken = new(Field.Token.Name, "has no effect in an open network: set join_rule to token, or send no token");
+    private static readonly FieldProblem UnusedToken = new(Field.Token.Name, "has no effect under this join rule: set join_rule to token, or send no token");
+
+    private static readonly FieldProblem MissingRule = new(Field.JoinRule.Name, "is required: send invite, approval, token or open");
 
     /// <summary>The keys of an item of <c>set_rbac_preassignments</c>.</summary>
     internal static readonly KnownKeys PreAssignmentKeys = new([Field.ExternalId.Name, Field.Role.Name], "a pre-assigned role");
@@ -53,11 +55,12 @@ internal static class NetworkCommands
             JoinTokenSetBy = a.Maybe(Field.JoinTokenSetBy, n => n.JoinTokenSetBy),
             AdminTokenSetBy = a.Maybe(Field.AdminTokenSetBy, n => n.AdminTokenSetBy),
             PeerRules = a.Maybe(Field.PeerRules, n => n.PeerRules.IsDefault ? null : n.PeerRules) ?? PeerRules.Everybody,
+            IsOwnedByRegistry = a.IfTrue(Field.OwnedByRegistry, n => n.IsOwnedByRegistry),
         };
     });
 
     public static readonly Change<NewNetwork, CreateNetwork, CreatedNetwork> CreateNetwork = new(
-        "create_network", "Creates a network owned by the given node.", Credential.Admin, CommandOrder.Pipelined,
+        "create_network", "Creates a network, owned by the given node or else by the registry.", Credential.Admin, CommandOrder.Pipelined,
         request: Creation,
         answer: a =>
         {
@@ -160,7 +163,7 @@ internal static class NetworkCommands
 
     public static readonly Question<string?, ListNetworks, Page<NetworkAnswer, NetworkId>, ListPage<NetworkInfo>> ListNetworks = new(
         "list_networks", "Lists the networks that the caller may see.",
-        request: f => new(f.Limit(), f.After(AfterNetwork), f.Requester()) { Name = f.Maybe(Field.Name, name => name) },
+        request: f => new(f.Limit(), f.After(AfterNetwork), f.Requester()) { Name = f.Criterion(Field.Name, name => name) },
         find: (q, s) => new(q.Name is { } name ? s.State.ListNetworks(name) : s.State.ListNetworks(q.Limit, q.After)),
         answer: a => new(a.List(Field.Networks, Network, x => x.Value.Items), a.Maybe(Field.Next, x => Cursor(x.Value.Next?.Value))));
 
@@ -199,8 +202,8 @@ internal static class NetworkCommands
     // An optional text that is empty counts as missing.
     private static ParsedMutation<CreateNetwork> Creation(Fields<NewNetwork> f)
     {
-        var (creator, name) = (f.Node(n => n.Creator), f.Take(Field.Name, n => n.Name));
-        var rule = f.Filled(RuleText, n => n.JoinRule.ToText()) is { } text ? RuleOf(text) : JoinRule.Open;
+        var creator = f.Message.HasGoDefaults ? f.Node(n => n.Creator ?? default) : f.MaybeNode(n => n.Creator);
+        var (name, rule) = (f.Take(Field.Name, n => n.Name), FirstRule(f));
         var (joinToken, adminToken) = (JoinToken(f.Of(n => n.JoinToken), rule), f.Filled(Field.NetworkAdminToken, n => n.AdminToken));
         var enterprise = f.Maybe(Field.Enterprise, n => n.Enterprise) ?? false;
         var (rules, rulesVerdict) = f.Rules(n => n.Rules);
@@ -229,12 +232,21 @@ internal static class NetworkCommands
         };
     }
 
+    // Go reads a missing rule as open. Other callers must state one, because no default would suit both.
+    private static JoinRule FirstRule(Fields<NewNetwork> f)
+    {
+        if (f.Message.HasGoDefaults) return f.Filled(RuleText, n => n.JoinRule.ToText()) is { } text ? RuleOf(text) : JoinRule.Open;
+        if (f.Message.Json is { } json && json[RuleText.Name].IsAbsent) f.Message.Refuse(MissingRule);
+        return RuleOf(f.Take(RuleText, n => n.JoinRule.ToText()));
+    }
+
     private static JoinRule RuleOf(string text) => JoinRuleText.TryParse(text, out var rule) ? rule : default;
 
     private static string? JoinToken(Fields<string?> f, JoinRule rule)
     {
         var token = f.Filled(Field.Token, sent => sent);
         if (token is not null && rule == JoinRule.Open) f.Message.RefuseIfStrict(UnusedToken);
+        if (token is not null && rule.HasInvites() && !f.Message.HasGoDefaults) f.Message.Refuse(UnusedToken);
         return token;
     }
 

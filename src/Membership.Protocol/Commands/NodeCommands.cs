@@ -56,7 +56,7 @@ internal static class NodeCommands
 
     public static readonly Change<(NodeId Node, Expiry Expiry), SetNodeExpiry, NodeExpiry> SetNodeExpiry = new(
         "set_node_expiry", "Sets or clears a node's fixed expiry.", Credential.Admin, CommandOrder.Pipelined,
-        request: f => new SetNodeExpiry(f.Node(i => i.Node), f.Expiry(i => i.Expiry, isRequired: true)),
+        request: f => new SetNodeExpiry(f.Node(i => i.Node), f.Expiry(i => i.Expiry)),
         answer: a => new(a.Take(Field.NodeId, x => x.Mutation.Node), a.NewExpiry()))
     {
         Example = Field.ExpiresInS,

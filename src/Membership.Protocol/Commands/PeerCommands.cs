@@ -33,7 +33,7 @@ internal static class PeerCommands
     public static readonly Question<PeerSelection, ListPeers, Page<Peer, NodeId>, ListPage<Peer>> ListPeers = new(
         "list_peers", "Lists a node's peers.",
         request: f => new(Selection(f), f.Limit(), f.After(AfterNode)),
-        find: (q, s) => s.State.ListPeers(q.Selection, q.Limit, q.After),
+        find: (q, s) => s.State.ListPeers(q.Selection, q.Limit ?? PeerView.PageItemsMax, q.After),
         answer: a => new(a.List(Field.Peers, Peer, x => x.Value.Items), a.Maybe(Field.Next, x => Cursor(x.Value.Next?.Value))));
 
     public static readonly Question<(NodeId Node, NodeId Other), ArePeers, PeersAnswer, bool> ArePeers = new(
@@ -105,10 +105,10 @@ internal static class PeerCommands
     private static PeerSelection Selection(Fields<PeerSelection> f)
     {
         var (node, network) = (f.Take(Field.NodeId, s => s.Node), f.Maybe(Field.NetworkId, s => s.Network));
-        var names = f.Maybe(Field.ValueNames, s => s.Values.IsEmpty ? default(ImmutableArray<string>?) : s.Values) ?? [];
+        var names = f.Maybe(Field.ValueNames, s => s.Names.IsEmpty ? default(ImmutableArray<string>?) : s.Names) ?? [];
         if (names.Length > PeerSelection.ValuesMax || !names.All(NameRules.IsValueName))
             f.Message.Refuse(new FieldProblem(Field.ValueNames.Name, "must be at most 16 valid names of values"));
-        return new(node) { Network = network, Values = names };
+        return new(node) { Network = network, Names = names };
     }
 }
 

@@ -64,11 +64,16 @@ public sealed class RequestParser
     /// <summary>A parser of the same commands for an endpoint that stock clients do not use. See <see cref="Message.IsLenient"/>.</summary>
     internal RequestParser Strict => field ??= new(_commands, isLenient: false);
 
+    /// <summary>A parser of the same commands for the handlers that have Go's names. See <see cref="Message.HasGoDefaults"/>.</summary>
+    internal RequestParser WithGoDefaults => field ??= new(_commands, _isLenient) { HasGoDefaults = true };
+
     /// <summary>The names of all commands, except those that only stock clients send.</summary>
     public static IReadOnlyCollection<string> Types => Commands.Keys;
 
     /// <summary>The parser of the commands of the specification.</summary>
     internal static RequestParser Standard { get; } = new();
+
+    private bool HasGoDefaults { get; init; }
 
     /// <summary>Reads a request.</summary>
     /// <param name="json">
@@ -117,9 +122,9 @@ public sealed class RequestParser
     private static string? TraceParentOf(JsonObject parsed) =>
         parsed[FieldNames.TraceParent] is { Token: JsonTokenType.String, Raw.Length: < 128 } value ? value.ToText() : null;
 
-    private static Message FieldsOf(JsonObject json, CommandDefinition definition, bool isLenient)
+    private Message FieldsOf(JsonObject json, CommandDefinition definition, bool isLenient)
     {
-        var fields = Message.Reading(json, isLenient && SentByStockClients.Contains(definition.Name));
+        var fields = Message.Reading(json, isLenient && SentByStockClients.Contains(definition.Name), HasGoDefaults);
 
         // These two guards have a remedy of their own.
         if (definition is MutationDefinition && json[FieldNames.DryRun] is { IsAbsent: false, Token: not JsonTokenType.False })

@@ -15,12 +15,16 @@ internal static class RequestParts
     private static readonly Field<NodeId> SomeNode = Field.NodeId.As(FieldTypes.Node);
     private static readonly Field<NodeId> SomeTarget = Field.Target.As(FieldTypes.Node);
     private static readonly Field<long> ExpiryDate = Field.ExpiresAt.As(FieldTypes.Long);
+    private static readonly FieldProblem OneExpiry = new(Field.ExpiresInS.Name, "or expires_at sets the expiry: send one of them, and 0 for no expiry");
 
     /// <summary>Takes the network that a mutation changes. It must not be the backbone.</summary>
     public static NetworkId MutatedNetwork<T>(this Fields<T> f, Func<T, NetworkRef> get) => f.Message.Mutate(f.Take(ChangedNetwork, get).Id);
 
     /// <summary>Takes the node that a mutation is about. The id 0 is invalid.</summary>
     public static NodeId Node<T>(this Fields<T> f, Func<T, NodeId> get) => f.Take(SomeNode, get);
+
+    /// <summary>Takes the node that a mutation may be about. The id 0 is invalid.</summary>
+    public static NodeId? MaybeNode<T>(this Fields<T> f, Func<T, NodeId?> get) => f.Maybe(SomeNode, get);
 
     /// <summary>Takes the other node that a mutation is about. The id 0 is invalid.</summary>
     public static NodeId Target<T>(this Fields<T> f, Func<T, NodeId> get) => f.Take(SomeTarget, get);
@@ -33,6 +37,13 @@ internal static class RequestParts
 
     /// <summary>Takes an optional text. An empty one counts as missing.</summary>
     public static string? Filled<T>(this Fields<T> f, Field<string> field, Func<T, string?> get) => f.Maybe(field, get) is { Length: > 0 } text ? text : null;
+
+    /// <summary>Takes an optional text that narrows a list. A JSON null is rejected, because it would select everything.</summary>
+    public static string? Criterion<T>(this Fields<T> f, Field<string> field, Func<T, string?> get)
+    {
+        if (f.Message.Peek(field.Name).Token == JsonTokenType.Null) f.Message.Refuse(new FieldProblem(field.Name, "must not be null: omit it to select all"));
+        return f.Maybe(field, get);
+    }
 
     /// <summary>Takes a scope. Node 0 is refused, because a missing node would name another scope.</summary>
     public static Scope Scope<T>(this Fields<T> f, Func<T, ScopeRef> get)
@@ -49,13 +60,21 @@ internal static class RequestParts
     }
 
     /// <summary>Takes an expiry from one of its two fields. The value 0 means none.</summary>
-    public static Expiry Expiry<T>(this Fields<T> f, Func<T, Expiry> get, bool isRequired)
+    public static Expiry Expiry<T>(this Fields<T> f, Func<T, Expiry> get)
+    {
+        var expiry = f.MaybeExpiry(from => get(from));
+        if (expiry is null) f.Message.Refuse(OneExpiry);
+        return expiry ?? default;
+    }
+
+    /// <summary>Takes an optional expiry from one of its two fields. The value 0 means none.</summary>
+    public static Expiry? MaybeExpiry<T>(this Fields<T> f, Func<T, Expiry?> get)
     {
         var expiry = f.Of(get);
-        var (span, date) = (expiry.Maybe(Field.ExpiresInS, e => e.IsDate ? null : e.Seconds), expiry.Maybe(ExpiryDate, e => e.IsDate ? e.Seconds : null));
-        if (span is null ? date is null && isRequired : date is not null)
-            f.Message.Refuse(new FieldProblem(Field.ExpiresInS.Name, "or expires_at sets the expiry: send one of them, and 0 for no expiry"));
-        return new(span ?? date ?? 0, isDate: date is not null);
+        var span = expiry.Maybe(Field.ExpiresInS, e => e is { IsDate: false } ? e.Value.Seconds : null);
+        var date = expiry.Maybe(ExpiryDate, e => e is { IsDate: true } ? e.Value.Seconds : null);
+        if (span is not null && date is not null) f.Message.Refuse(OneExpiry);
+        return (span ?? date) is { } seconds ? new(seconds, isDate: date is not null) : null;
     }
 
     /// <summary>Takes the size of a page, which a client has among its options.</summary>

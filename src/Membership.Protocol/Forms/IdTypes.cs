@@ -26,7 +26,7 @@ internal sealed class NodeType(bool takesNobody) : FieldType<NodeId>
 
         var isNumber = json.TryGetNumber(uint.MaxValue, out var number);
         value = new((uint)number);
-        return isNumber && (message.Links is null || StandIns.Read(value) is null);
+        return isNumber && (message.Links is null ? !value.IsPlaceholder : StandIns.Read(value) is null);
     }
 
     public override bool TryPass(ref NodeId value, Message message, string name)

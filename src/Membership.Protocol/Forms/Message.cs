@@ -46,6 +46,9 @@ internal sealed class Message
     /// <summary>True when the request may come from a stock client. Such a request may have misspelt fields, and a join token for an open network.</summary>
     public bool IsLenient { get; init; }
 
+    /// <summary>True when an omitted field means what it does in the Go package: for a stock client, and in a handler that has a Go name.</summary>
+    public bool HasGoDefaults { get => field || IsLenient; init; }
+
     /// <summary>True when the message is an answer that is sent.</summary>
     public bool IsAnswer => _isAnswer;
 
@@ -67,7 +70,8 @@ internal sealed class Message
     /// <summary>The names of the first unknown fields; null when there are none.</summary>
     public IReadOnlyList<string>? Ignored => _ignored;
 
-    public static Message Reading(JsonObject json, bool isLenient = false) => new() { Json = json, IsLenient = isLenient };
+    public static Message Reading(JsonObject json, bool isLenient = false, bool hasGoDefaults = false) =>
+        new() { Json = json, IsLenient = isLenient, HasGoDefaults = hasGoDefaults };
 
     public static Message Describing(MessageSchema schema) => new() { Schema = schema };
 

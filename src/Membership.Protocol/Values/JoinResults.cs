@@ -2,33 +2,6 @@ using System.Collections.Immutable;
 
 namespace Membership.Client;
 
-/// <summary>The properties of a new join key. The defaults make a key without an expiry that admits any number of nodes.</summary>
-public sealed record NewJoinKey
-{
-    /// <summary>A human-readable string: up to 256 UTF-8 bytes without control characters.</summary>
-    public string? Label { get; init; }
-
-    /// <summary>The expiry of the key: a <see cref="TimeSpan"/> or a <see cref="DateTimeOffset"/> within the next ten years.</summary>
-    public Expiry Expiry { get; init; }
-
-    /// <summary>The number of nodes that the key admits; 0 for any number.</summary>
-    public uint Uses { get; init; }
-
-    /// <summary>The tags of the new members.</summary>
-    public IReadOnlyList<string> Tags { get; init => field = value ?? []; } = [];
-
-    /// <summary>The time after which each new membership expires; null for no expiry.</summary>
-    public TimeSpan? MemberLifetime { get; init; }
-
-    /// <summary>True when the key also registers nodes, even where registration is closed. Only registry admins can create such a key.</summary>
-    public bool Enrols { get; init; }
-
-    /// <summary>
-    /// The TTL of the lease that each enrolled node gets, which makes the node ephemeral; null for permanent nodes. It needs <see cref="Enrols"/>.
-    /// </summary>
-    public TimeSpan? NodeLifetime { get; init; }
-}
-
 /// <summary>A new join key. No later query shows its text.</summary>
 /// <param name="Network">The network.</param>
 /// <param name="KeyId">The id, by which the key is listed and revoked.</param>

@@ -60,8 +60,8 @@ public sealed record MemberTags(NetworkId Network, NodeId Target, ImmutableArray
 
 /// <summary>The result of an ownership transfer.</summary>
 /// <param name="Network">The network.</param>
-/// <param name="OldOwner">The old owner, who is an admin now.</param>
-/// <param name="NewOwner">The new owner.</param>
+/// <param name="OldOwner">The old owner, who is an admin now; node 0 for the registry.</param>
+/// <param name="NewOwner">The new owner; node 0 for the registry.</param>
 public sealed record OwnershipTransfer(NetworkId Network, NodeId OldOwner, NodeId NewOwner);
 
 /// <summary>A member in a list.</summary>

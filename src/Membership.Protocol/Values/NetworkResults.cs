@@ -8,7 +8,7 @@ namespace Membership.Client;
 public sealed record CreatedNetwork(NetworkId Network, string Name, bool Enterprise, bool Managed)
 {
     /// <summary>The join rule.</summary>
-    public JoinRule JoinRule { get; init; } = JoinRule.Open;
+    public JoinRule JoinRule { get; init; } = JoinRule.Invite;
 }
 
 /// <summary>The name of a network.</summary>
@@ -82,4 +82,7 @@ public sealed record NetworkInfo(
 
     /// <summary>Determines which members are peers.</summary>
     public PeerRules PeerRules { get; init; } = PeerRules.Everybody;
+
+    /// <summary>True when the registry owns the network, so that no member has the role <see cref="Role.Owner"/>.</summary>
+    public bool IsOwnedByRegistry { get; init; }
 }

@@ -50,8 +50,8 @@ public sealed record NodeInfo(
     /// <summary>The TTL of an ephemeral node's lease; null for other nodes.</summary>
     public TimeSpan? Lifetime { get; init; }
 
-    /// <summary>When an ephemeral node last renewed its lease, to the second; null for other nodes. Equality ignores it.</summary>
-    /// <remarks>A cluster outage pauses leases, and moves this time later by as much.</remarks>
+    /// <summary>When an ephemeral node last renewed its lease, to the second; null for other nodes, and until the first renewal.</summary>
+    /// <remarks>Equality ignores it.</remarks>
     public DateTimeOffset? RenewedAt { get => _renewedAt.Value; init => _renewedAt = new(value); }
 
     /// <summary>For admins: who has set or removed the lifetime; null if that is unknown or nobody has.</summary>

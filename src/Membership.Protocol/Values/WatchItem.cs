@@ -65,8 +65,8 @@ public sealed record WatchedEvent(
 }
 
 /// <summary>
-/// Replaces events that the replica no longer has, or the history that a restore has discarded. This item contains the whole state at one revision, so
-/// discard what you knew before. The events after that revision follow.
+/// Replaces events that the replica no longer has, the history that a restore has discarded, or an expiry during the hold after an outage. This item contains
+/// the whole state at one revision, so discard what you knew before. The events after that revision follow.
 /// </summary>
 /// <param name="OldestRevision">The oldest revision whose events the replica has.</param>
 /// <param name="Revision">The revision of this state.</param>

@@ -23,7 +23,7 @@ internal sealed class Authenticator(MembershipReplica replica, RegistryOptions o
         if (request.RememberedSigner is not null) return Code.SignatureRequired;
         var isShown = request.Claims is not null || request.LegacySignature is not null || request.AdminToken is not null;
         var isSecret = isShown || request.Command is MutationCommand { CarriesToken: true };
-        if (isSecret && !source.IsPrivate && !options.InsecurePlaintext) return Code.TlsRequired;
+        if (isSecret && !source.MayCarrySecrets(options)) return Code.TlsRequired;
         if (isShown) return Code.Ok;
         return request.Command switch
         {

@@ -76,7 +76,7 @@ internal sealed class PeerWatchHandler(
         : [];
 
     private static bool Selects(PeerSelection selection, Event e) =>
-        PeerStream.Follows(e) && (e is not ValueEvent value || selection.Values.Contains(value.Name));
+        PeerStream.Follows(e) && (e is not ValueEvent value || selection.Names.Contains(value.Name));
 
     private static long? Earlier(long? one, long? other) => one is null || other < one ? other : one;
 

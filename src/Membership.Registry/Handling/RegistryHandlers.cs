@@ -41,7 +41,6 @@ public sealed partial class RegistryHandlers
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly LogThrottle _refusals;
-    private readonly bool _limitsOwnEndpoint;
 
     /// <summary>Creates the handlers of a replica.</summary>
     /// <param name="replica">
@@ -62,7 +61,7 @@ public sealed partial class RegistryHandlers
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(secret);
         _replica = replica;
-        _limitsOwnEndpoint = options.LimitOwnEndpoint;
+        Options = options;
         _logger = GuardedLoggers.Guard(logger);
         _time = time ??= TimeProvider.System;
         _instruments = new(replica, time);
@@ -89,6 +88,9 @@ public sealed partial class RegistryHandlers
 
     /// <summary>The replica.</summary>
     internal MembershipReplica Replica => _replica;
+
+    /// <summary>The options.</summary>
+    internal RegistryOptions Options { get; }
 
     /// <summary>The gate of all entrances.</summary>
     internal Gate Gate { get; }
@@ -131,7 +133,7 @@ public sealed partial class RegistryHandlers
 
     /// <summary>Answers a request if it has the given command. The answer to any other command is <see cref="Code.UnknownCommand"/>.</summary>
     internal ValueTask<RegistryAnswer> HandleAsync(ReadOnlyMemory<byte> content, RequestSource source, string command, CancellationToken token) =>
-        HandleAsync(ReadRequest.Of(content, Parser), AtOwnEndpoint(source), Turn.None, command, token);
+        HandleAsync(ReadRequest.Of(content, Parser.WithGoDefaults), AtOwnEndpoint(source), Turn.None, command, token);
 
     /// <summary>Answers a parsed request. If <paramref name="command"/> is given, the request must have this command.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
@@ -174,7 +176,7 @@ public sealed partial class RegistryHandlers
     }
 
     private RequestSource AtOwnEndpoint(RequestSource source) =>
-        source is { Address: not null } && !_limitsOwnEndpoint ? source with { IsLimitedByHost = true } : source;
+        source is { Address: not null } && !Options.LimitOwnEndpoint ? source with { IsLimitedByHost = true } : source;
 
     private void RefuseUnreadable(ErrorAnswer fault, AnswerWriter writer)
     {

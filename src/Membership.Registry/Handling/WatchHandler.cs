@@ -141,7 +141,7 @@ internal sealed class WatchHandler(
         return visible.Events == page.Events ? shared : new(visible);
     }
 
-    // A node's suspension is public, but a network's watch also reveals that the node was a member. That needs the same right as a member's suspension.
+    // In a network's watch, a node's suspension also reveals that the node was a member. That needs the same right as a member's suspension.
     private static ImmutableArray<AppliedEvent> HideMemberships(ImmutableArray<AppliedEvent> events, NetworkId network, Viewer viewer) =>
         events.RemoveAll(applied =>
             applied.Event is NodeSuspensionSet set && !viewer.MaySee(applied with { Event = new MemberSuspensionSet(network, set.Node, set.Suspended) }));

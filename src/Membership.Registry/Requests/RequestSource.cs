@@ -50,4 +50,7 @@ public sealed record RequestSource(IPAddress? Address, bool IsEncrypted)
 
     /// <summary>True when no third party can have read the request on its way.</summary>
     internal bool IsPrivate => IsEncrypted || Address is null || IPAddress.IsLoopback(Address);
+
+    /// <summary>Returns true when tokens and join keys are accepted from this source.</summary>
+    internal bool MayCarrySecrets(RegistryOptions options) => IsPrivate || options.InsecurePlaintext;
 }

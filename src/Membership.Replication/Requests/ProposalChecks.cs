@@ -1,5 +1,6 @@
 using Membership.Protocol.Requests;
 using Membership.Queries;
+using Membership.Replication.Transport;
 
 namespace Membership.Replication.Requests;
 
@@ -16,6 +17,9 @@ internal sealed class ProposalChecks(MembershipStore store, ReadBarrier reads, T
 
     // The state has at least this version.
     private volatile uint _version;
+
+    // A new cluster begins at version 1, and then rises to its newest version in one step.
+    private volatile uint _awaited = ReleaseCheck.OldestStateVersion;
 
     /// <summary>The state version at which this voter holds the cluster; null for none. A proposal does not wait for a later version.</summary>
     public uint? Hold { get; init; }
@@ -35,6 +39,12 @@ internal sealed class ProposalChecks(MembershipStore store, ReadBarrier reads, T
         return proposal with { Mutation = mutation, Actor = Actor.ForNode(node, keyVersion) };
     }
 
+    /// <summary>Returns the state version to wait for, so that the first writes of a new cluster don't run under the rules of version 1.</summary>
+    public uint VersionFor(Mutation mutation) => Math.Max(mutation.SinceVersion(), _awaited);
+
+    /// <summary>Returns true when a mutation need not wait for a later state version.</summary>
+    public bool HasVersionFor(Mutation mutation) => HasVersion(VersionFor(mutation));
+
     /// <summary>Returns true when this replica's state has this version or a later one.</summary>
     public bool HasVersion(uint version) => _version >= version || (_version = store.Summary.Version) >= version;
 
@@ -47,6 +57,9 @@ internal sealed class ProposalChecks(MembershipStore store, ReadBarrier reads, T
             await reads.ConfirmAsync(canGoElsewhere, token).ConfigureAwait(false);
             for (var look = 0; look < UpgradeLooksMax && !HasVersion(version) && !(Hold < version); look++)
                 await time.PauseAsync(UpgradePause, token).ConfigureAwait(false);
+
+            // If a missing voter prevents the upgrade, later writes must not wait for it again.
+            _awaited = 0;
             return true;
         }
         catch (Exception e) when (e is ReplicaUnavailableException or OperationCanceledException)

@@ -101,7 +101,7 @@ public sealed class ProposalLane
         {
             CanGoElsewhere = canGoElsewhere,
             Expiry = IsOfClient ? _router.After(ClientWaitMax) : null,
-            SinceVersion = proposal.Mutation.SinceVersion(),
+            SinceVersion = _router.Checks.VersionFor(proposal.Mutation),
         };
         place.GiveUpWith(token);
         lock (_sync)

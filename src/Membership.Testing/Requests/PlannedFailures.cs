@@ -22,7 +22,7 @@ internal sealed class PlannedFailures
     {
         if (IsOfSubscription(change) || !_planned.TryDequeue(out var failure)) return await propose().ConfigureAwait(false);
         if (token.CanBeCanceled) _ended[token] = true;
-        if (failure == ChangeFailure.AnswerLost) await propose().ConfigureAwait(false);
+        if (failure == ChangeFailure.AnswerLost) _ = await propose().ConfigureAwait(false);
         return new(failure == ChangeFailure.Overloaded ? Code.Overloaded : Code.OutcomeUnknown, 0);
     }
 

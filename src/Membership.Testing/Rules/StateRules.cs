@@ -23,15 +23,16 @@ public static class StateRules
         if (Invariants.Check(state) is { Count: > 0 } violations) Fail(string.Join('\n', violations));
     }
 
-    /// <summary>Checks that each network with members has exactly one owner.</summary>
+    /// <summary>Checks that each network has exactly one owner: one member, or the registry. Up to state version 13, an empty one has none.</summary>
     /// <param name="state">The state.</param>
     public static void NetworksWithMembersHaveOneOwner(MembershipState state)
     {
         foreach (var network in state.Networks())
         {
             var members = state.Members(network.Id);
-            var owners = members.Count(member => member.Role == Role.Owner);
-            if (!members.IsEmpty && owners != 1) Fail($"The network {network.Name} has {members.Length} members and {owners} owners.");
+            var owners = members.Count(member => member.Role == Role.Owner) + (network.IsOwnedByRegistry ? 1 : 0);
+            var mayLackOwner = members.IsEmpty && state.Version < StateVersions.RegistryOwner;
+            if (owners != 1 && !mayLackOwner) Fail($"The network {network.Name} has {members.Length} members and {owners} owners.");
         }
     }
 

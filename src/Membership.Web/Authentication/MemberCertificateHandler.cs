@@ -12,6 +12,8 @@ internal sealed class MemberCertificateHandler(
     IOptionsMonitor<MemberCertificateOptions> options, ILoggerFactory loggers, UrlEncoder encoder, CertificateKeyCache keys, SeenSignatures seen)
     : SignedRequestHandler<MemberCertificateOptions>(options, loggers, encoder)
 {
+    private static readonly Refusal OtherNetwork = new(Code.NotAMember, "The route does not name the certificate's network in a MemberRequirement.");
+
     private NodeAddress _member;
 
     protected override string Header => SignatureBase.CertificateHeader;
@@ -29,6 +31,8 @@ internal sealed class MemberCertificateHandler(
         _member = certificate.Address;
         return null;
     }
+
+    protected override async ValueTask<Refusal?> CheckRouteAsync() => await RoutePolicy.NamesAsync(Context, _member.Network) ? null : OtherNetwork;
 
     protected override async Task<Refusal?> UseOnceAsync(SignatureUse use, ClaimsPrincipal caller)
     {

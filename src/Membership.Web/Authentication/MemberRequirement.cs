@@ -37,7 +37,7 @@ public sealed class MemberRequirement : IAuthorizationRequirement, IAuthorizatio
     public override string ToString() =>
         $"The node needs the role {Role.ToText()}{(Tag is null ? "" : $" and the tag {Tag}")} in network {Network?.ToString() ?? $"{{{RouteParameter}}} of the route"}.";
 
-    private NetworkId? NetworkOf(HttpContext http) => Network ?? (NetworkId.TryParse(http.GetRouteValue(RouteParameter) as string, out var id) ? id : null);
+    internal NetworkId? NetworkOf(HttpContext http) => Network ?? (NetworkId.TryParse(http.GetRouteValue(RouteParameter) as string, out var id) ? id : null);
 
     private bool IsMet(HttpContext http, ClaimsPrincipal user, NetworkId network)
     {

@@ -8,8 +8,10 @@ using Membership.Registry.Handling;
 using Membership.Registry.Requests;
 using Membership.Registry.Throttling;
 using Membership.Replication;
+using Membership.State;
 using Membership.Web.Http;
 using Microsoft.AspNetCore.Authentication;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -36,6 +38,9 @@ internal sealed class NodeSignatureHandler(
     private static readonly Refusal WrongClock = new(Code.Unavailable, "The clock of this host is wrong. Send the request again with a new signature.");
     private static readonly Refusal OtherRegistry = new(Code.WrongCluster, $"The request is rejected, because {ForeignCursors.Refusal.Detail}.");
     private static readonly Refusal LostAccess = new(Code.NotAMember, $"The request is rejected, because {MemberCondition.Lost.Detail}.");
+    private static readonly Refusal Suspended = new(Code.Suspended, "The node is suspended. It can only renew its lease and follow its peers.");
+
+    private bool _isSuspended;
 
     protected override string Header => SignatureBase.InputHeader;
 
@@ -63,16 +68,19 @@ internal sealed class NodeSignatureHandler(
     protected override async Task<Refusal?> IdentifyAsync(PublicKey key, ClaimsIdentity identity)
     {
         if (!replica.IsStarted) return Unavailable;
-        var reading = replica.TryReadAsync((key, Now: TimeProvider.GetUtcNow().ToUnixTimeMilliseconds()), static (state, of) =>
-            new Viewer(state, Actor.Admin()).At(of.Now).GetNode(new CredentialRecords(state).FindNode(of.key) ?? NodeId.Nobody), Context.RequestAborted);
+        var reading = replica.TryReadAsync((key, TimeProvider.GetUtcNow().ToUnixTimeMilliseconds()), FindSigner, Context.RequestAborted);
         if (!await WaitUnlessCutOffAsync(reading)) return Unavailable;
         var read = await reading;
         if (read.Code == Code.Unavailable) return Unavailable;
         if (PeerRequests.IsForOtherRegistry(Context, replica, isSignerKnown: read.Answer is not null)) return OtherRegistry;
         if (read.Answer is not { } node) return Unknown;
         NodeClaims.Add(identity, node);
+        _isSuspended = node.IsSuspended;
         return null;
     }
+
+    protected override ValueTask<Refusal?> CheckRouteAsync() =>
+        new(_isSuspended && Context.GetEndpoint()?.Metadata.Contains(RoutePolicy.AdmitsSuspended) is not true ? Suspended : null);
 
     protected override Task HandleForbiddenAsync(AuthenticationProperties properties) =>
         PeerRequests.HasLostAccess(Context) ? RefusalAnswer.WriteAsync(Context, LostAccess) : base.HandleForbiddenAsync(properties);
@@ -98,6 +106,14 @@ internal sealed class NodeSignatureHandler(
             var code when code.Row().Kind == CodeKind.Untimely => new(code, code.ToText()),
             _ => Unavailable,
         };
+    }
+
+    // A node that is suspended in each of its networks counts as suspended.
+    private static QueryResult<NodeAnswer> FindSigner(MembershipState state, (PublicKey Key, long Now) of)
+    {
+        var found = new Viewer(state, Actor.Admin()).At(of.Now).GetNode(new CredentialRecords(state).FindNode(of.Key) ?? NodeId.Nobody);
+        if (found.Answer is not { Networks.IsEmpty: false } node) return found;
+        return node.Networks.All(network => state.Tables.IsSuspended(network, node.Id)) ? found with { Answer = node with { IsSuspended = true } } : found;
     }
 
     // A proxy keeps choosing a host that is cut off, and its machines need the rest of their lease to reach another one. During a failover, waiting is better.

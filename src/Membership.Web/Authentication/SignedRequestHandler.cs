@@ -16,7 +16,7 @@ namespace Membership.Web.Authentication;
 
 /// <summary>Checks a signed request: its signature, then its signer, then its body, and last that it is not a replay. So a stranger's body is never read.</summary>
 internal abstract class SignedRequestHandler<TOptions>(IOptionsMonitor<TOptions> options, ILoggerFactory loggers, UrlEncoder encoder)
-    : AuthenticationHandler<TOptions>(options, loggers, encoder)
+    : AuthenticationHandler<TOptions>(options, loggers, encoder), IAuthenticationHandler
     where TOptions : SignedRequestOptions, new()
 {
     // Each check takes a tenth of a millisecond, and needs no credential.
@@ -33,11 +33,23 @@ internal abstract class SignedRequestHandler<TOptions>(IOptionsMonitor<TOptions>
     /// <summary>Records the use of a signature. Returns the reason to refuse it; null for its first use.</summary>
     protected abstract Task<Refusal?> UseOnceAsync(SignatureUse use, ClaimsPrincipal caller);
 
+    /// <summary>Returns the reason why a proven caller does not count on the request's route; null for none.</summary>
+    protected abstract ValueTask<Refusal?> CheckRouteAsync();
+
     /// <summary>Delays the answer to a refused request. A gateway has no replica to protect, and answers at once.</summary>
     protected virtual Task DelayAsync(Refusal refusal, Actor? caller) => Task.CompletedTask;
 
     /// <summary>Waits for a permit to check the request. A gateway needs none.</summary>
     protected virtual ValueTask<Permit> QueueAsync() => new(Permit.Free);
+
+    // The base class keeps its first result, which may be from before routing. So the route is checked at each call.
+    async Task<AuthenticateResult> IAuthenticationHandler.AuthenticateAsync()
+    {
+        var result = await AuthenticateAsync();
+        if (!result.Succeeded) return result;
+        _refusal = await CheckRouteAsync();
+        return _refusal is null ? result : AuthenticateResult.Fail(_refusal.Detail);
+    }
 
     protected override async Task<AuthenticateResult> HandleAuthenticateAsync()
     {
@@ -152,6 +164,6 @@ internal sealed record Refusal(Code Code, string Detail)
     public TimeSpan? RetryAfter { get; init; }
 
     /// <summary>401, unless the credential is valid, or can succeed later or with a smaller body.</summary>
-    public int Status => Code == Code.NotAMember ? StatusCodes.Status403Forbidden
+    public int Status => Code is Code.NotAMember or Code.Suspended ? StatusCodes.Status403Forbidden
         : Code.ToHttpStatus() is var status and (413 or 429 or >= 500) ? status : StatusCodes.Status401Unauthorized;
 }

@@ -1,7 +1,6 @@
 using System.Security.Claims;
 using Membership.Client;
 using Microsoft.AspNetCore.Authentication;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -43,11 +42,7 @@ internal sealed class SingleChallenge(IAuthenticationService inner) : IAuthentic
     private async Task<string?> FindRefusingSchemeAsync(HttpContext context)
     {
         if (!context.Request.Headers.ContainsKey(SignatureBase.InputHeader)) return null;
-        var route = context.GetEndpoint()?.Metadata ?? EndpointMetadataCollection.Empty;
-        var policy = await AuthorizationPolicy.CombineAsync(
-            context.RequestServices.GetRequiredService<IAuthorizationPolicyProvider>(),
-            route.GetOrderedMetadata<IAuthorizeData>(),
-            route.GetOrderedMetadata<AuthorizationPolicy>());
+        var policy = await RoutePolicy.FindAsync(context);
         foreach (var scheme in policy?.AuthenticationSchemes.Where(NodeSchemes.Includes) ?? [])
         {
             if ((await inner.AuthenticateAsync(context, scheme)).Failure is not null) return scheme;

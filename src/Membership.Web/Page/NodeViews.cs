@@ -8,7 +8,8 @@ internal readonly record struct Names(Viewer Viewer)
 {
     /// <summary>Returns null for a node that is unknown or has no name.</summary>
     public string? OfNode(ulong id) =>
-        id is > 0 and <= uint.MaxValue && Viewer.ListAllNodes(new(), limit: 1, new(new((uint)id - 1))).Answer is { Items: [{ ExternalId.Length: > 0 } node] }
+        id is > 0 and <= uint.MaxValue
+            && Viewer.ListAllNodes(NodeSelection.All, limit: 1, new(new((uint)id - 1))).Answer is { Items: [{ ExternalId.Length: > 0 } node] }
             && node.Address.Node.Value == id
             ? node.ExternalId
             : null;

@@ -113,13 +113,14 @@ internal sealed class PageQueries(Lazy<MembershipReplica> replica, TimeProvider 
     private IResult FindNodes(string? search) => Read((viewer, state) =>
     {
         var wanted = search?.Trim() ?? "";
-        var selection = PublicKey.TryParse(wanted, out var key) ? new NodeSelection(key) : new(ExternalId: wanted);
-        var page = wanted.Length == 0 ? null : viewer.ListAllNodes(selection, NodesMax).Answer;
+        var page = wanted.Length == 0 ? null : viewer.ListAllNodes(SelectionOf(wanted), NodesMax).Answer;
         var ids = page?.Items.Select(node => node.Address.Node) ?? [];
         if (NodeId.TryParse(wanted.TrimStart('#'), out var id)) ids = ids.Prepend(id);
         var nodes = ids.Distinct().Select(one => viewer.GetNode(one).Answer).OfType<NodeAnswer>();
         return Json(PageJson.Default.FoundNodes, new(nodes.Select(node => NodeView.Of(node, viewer, state, Now)), HasMore: page?.Next is not null));
     });
+
+    private static NodeSelection SelectionOf(string search) => PublicKey.TryParse(search, out var key) ? new(key) : new(search) { Exact = false };
 
     private IResult ListInvites(ushort? network, string? after, int? limit) => Read((viewer, state) =>
     {

@@ -59,6 +59,7 @@ for (const action of [
   "invite.responded", "invite.revoked", "invite.expired", "cluster.time_corrected", "value.declared", "member.expiry_set", "node.expiry_set",
   "node.ephemeral_set", "join_key.created", "join_key.removed", "join_request.created", "join_request.removed", "signing_key.rotated",
   "removal.lifted", "request.recorded", "network.peer_rules_changed", "member.suspension_set", "node.suspension_set",
+  "cluster.held_records_changed",
 ]) byId("actions").append(make("option", { value: action }));
 
 const form = byId("audit-search");

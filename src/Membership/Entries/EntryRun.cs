@@ -45,6 +45,7 @@ internal sealed class EntryRun(Draft state)
         if (entry.Batch is not { } batch) return new([], [], IsReadable: true) { Checkpoint = entry.Checkpoint };
 
         _effort = 0;
+        var (timeBefore, wasHolding) = (state.Now, state.Header.Hold.IsActive && Sweep.IsBehind);
         MoveTime(batch.Time);
         RemoveExpiredOffers(SweepLimit(state.Limits.SweepMax));
         if (Sweep.RemoveOldest(SweepLimit(state.Limits.ExpiredMax))) PublishEvents();
@@ -68,6 +69,7 @@ internal sealed class EntryRun(Draft state)
         }
 
         if (!state.IsPreview) state.RemoveMembersOfDeleted();
+        if (!state.IsPreview) ReportHeldRecords(timeBefore, wasHolding);
         state.TrimTrails();
         var work = _work.ToImmutable();
         _work.Clear();
@@ -91,6 +93,16 @@ internal sealed class EntryRun(Draft state)
         BeginSystemMutation();
         TimeCorrection.SetBack(_context);
         PublishEvents();
+    }
+
+    private void ReportHeldRecords(long timeBefore, bool wasHolding)
+    {
+        if (state.StateVersion < StateVersions.HeldRecordEvents) return;
+        var haveReturned = wasHolding && state.Now < timeBefore;
+        var haveExpired = state.Header.Hold.IsActive && state.Tables.Ends.FirstAfter(timeBefore) <= state.Now;
+        if (!haveReturned && !haveExpired) return;
+        BeginSystemMutation();
+        Publish(new HeldRecordsChanged(), _context.ActorRole, requestId: null);
     }
 
     // Removes expired invites, join keys and join requests.
@@ -168,6 +180,7 @@ internal sealed class EntryRun(Draft state)
             Exemption.Removal => ApplyExemptRemoval(proposal, knownRejection, capacity.Code),
             _ => Apply(proposal, knownRejection),
         };
+        SuspendedEnrolment.Renew(_context, mutation, outcome);
         var edits = state.Edits;
         Leases.EndGraceIfRenewed(state);
 

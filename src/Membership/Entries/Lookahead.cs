@@ -76,7 +76,7 @@ internal sealed class Lookahead(Draft state)
         Span<NetworkTimeKey> byNetwork = stackalloc NetworkTimeKey[keys.Length];
         for (var i = 0; i < keys.Length; i++)
         {
-            byEnd[i] = new(ends[i].Fixed, keys[i].Network, nodes[i].Value);
+            byEnd[i] = new(ends[i].Fixed, keys[i].Network, nodes[i].Number);
             byNetwork[i] = new(keys[i].Network, ends[i].Fixed, nodes[i]);
         }
 

@@ -50,7 +50,8 @@ public sealed record Proposal(RequestId RequestId, Fingerprint Fingerprint, Acto
     // The caller expects that the token protects the network. Logs of earlier releases hold such mutations, so the state machine still applies them.
     private static ShapeFault? FindUnusedToken(Mutation mutation) => mutation switch
     {
-        CreateNetwork { JoinRule: JoinRule.Open, JoinToken: not null } or SetJoinRule { JoinRule: JoinRule.Open, Token: not null } => new(Code.InvalidArgument, "token"),
+        CreateNetwork { JoinRule: not JoinRule.Token, JoinToken: not null } => new(Code.InvalidArgument, "token"),
+        SetJoinRule { JoinRule: not JoinRule.Token, Token: not null } => new(Code.InvalidArgument, "token"),
         RunTransaction transaction => transaction.Steps
             .Select(static (step, i) => FindUnusedToken(step.Mutation) is { } fault ? fault with { Step = i } : (ShapeFault?)null)
             .FirstOrDefault(static fault => fault is not null),

@@ -24,7 +24,7 @@ internal ref struct AttributeWriter
 
     public void Add(ReadOnlySpan<byte> name, NetworkId value) => Add(name, (ulong)value.Value);
 
-    public void Add(ReadOnlySpan<byte> name, NodeId value) => Add(name, (ulong)value.Value);
+    public void Add(ReadOnlySpan<byte> name, NodeId value) => Add(name, (ulong)value.Number);
 
     public void Add(ReadOnlySpan<byte> name, uint value) => Add(name, (ulong)value);
 

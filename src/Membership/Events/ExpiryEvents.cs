@@ -36,7 +36,7 @@ public sealed record NodeExpirySet(NodeId Node, uint ExpiresAt) : Event
 
     internal override EventSubjects Subjects => new(null, Node);
 
-    internal override VisibleTo VisibleTo => VisibleTo.Everyone;
+    internal override VisibleTo VisibleTo => VisibleTo.NodeViewers;
 
     internal override PeerEffect PeerEffect => PeerEffect.AnyPeer;
 
@@ -60,7 +60,7 @@ public sealed record NodeEphemeralSet(NodeId Node, uint LifetimeS) : Event
 
     internal override EventSubjects Subjects => new(null, Node);
 
-    internal override VisibleTo VisibleTo => VisibleTo.Everyone;
+    internal override VisibleTo VisibleTo => VisibleTo.NodeViewers;
 
     internal override PeerEffect PeerEffect => PeerEffect.AnyPeer;
 

@@ -49,5 +49,5 @@ internal readonly struct LaterAdmissions : IEquatable<LaterAdmissions>
         _ => null,
     };
 
-    private static ulong KeyOf(NetworkId network, NodeId node) => ((ulong)network.Value << 32) | node.Value;
+    private static ulong KeyOf(NetworkId network, NodeId node) => ((ulong)network.Value << 32) | node.Number;
 }

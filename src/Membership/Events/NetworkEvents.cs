@@ -1,10 +1,10 @@
 namespace Membership.Events;
 
-/// <summary>A network was created. Its creator is the owner.</summary>
+/// <summary>A network was created. Its creator is the owner, or else the registry.</summary>
 /// <param name="Network">The network.</param>
 /// <param name="Name">The name.</param>
 /// <param name="JoinRule">The join rule.</param>
-/// <param name="Creator">The owner.</param>
+/// <param name="Creator">The owner; node 0 when the registry owns the network.</param>
 /// <param name="Enterprise">The enterprise flag.</param>
 /// <param name="Managed">True when the network has rules.</param>
 public sealed record NetworkCreated(
@@ -238,8 +238,8 @@ public sealed record PreAssignmentsSet(NetworkId Network, int Count) : Event
 
 /// <summary>A network got a new owner without a transfer.</summary>
 /// <param name="Network">The network.</param>
-/// <param name="OldOwner">The former owner; node 0 when the network was empty.</param>
-/// <param name="NewOwner">The new owner.</param>
+/// <param name="OldOwner">The former owner; node 0 when the network had none.</param>
+/// <param name="NewOwner">The new owner; node 0 for the registry.</param>
 /// <param name="Cause">The reason; see <see cref="OwnerChangeCause"/>.</param>
 public sealed record OwnerChanged(NetworkId Network, NodeId OldOwner, NodeId NewOwner, string Cause) : Event
 {
@@ -264,11 +264,11 @@ public sealed record OwnerChanged(NetworkId Network, NodeId OldOwner, NodeId New
     }
 }
 
-/// <summary>The owner of a network transferred its ownership to another member.</summary>
+/// <summary>A network was handed to another member or to the registry.</summary>
 /// <param name="Network">The network.</param>
-/// <param name="OldOwner">The former owner.</param>
-/// <param name="NewOwner">The new owner.</param>
-/// <param name="NewOwnerOldRole">The former role of the new owner.</param>
+/// <param name="OldOwner">The former owner, which is now an admin; node 0 for the registry.</param>
+/// <param name="NewOwner">The new owner; node 0 for the registry.</param>
+/// <param name="NewOwnerOldRole">The former role of the new owner; <see cref="Role.None"/> for the registry.</param>
 public sealed record OwnershipTransferred(NetworkId Network, NodeId OldOwner, NodeId NewOwner, Role NewOwnerOldRole) : Event
 {
     /// <inheritdoc/>
@@ -295,10 +295,10 @@ public sealed record OwnershipTransferred(NetworkId Network, NodeId OldOwner, No
 /// <summary>The reasons for a new owner without a transfer.</summary>
 public static class OwnerChangeCause
 {
-    /// <summary>The owner left. The new owner is the admin that joined first. Without an admin, it is the member that joined first.</summary>
+    /// <summary>The owner left. The new owner is an admin that is neither a guest nor suspended, or else the registry.</summary>
     public const string Succession = "succession";
 
-    /// <summary>The network was empty, so the first node to join owns it.</summary>
+    /// <summary>The network was empty, so the first node to join owns it. Only state versions up to 13 have this cause.</summary>
     public const string FirstJoiner = "first_joiner";
 }
 

@@ -9,7 +9,7 @@ public sealed record NodeRegistered(NodeId Node) : Event
 
     internal override EventSubjects Subjects => new(null, Node);
 
-    internal override VisibleTo VisibleTo => VisibleTo.Everyone;
+    internal override VisibleTo VisibleTo => VisibleTo.NodeViewers;
 
     internal override PeerEffect PeerEffect => PeerEffect.None;
 
@@ -37,7 +37,7 @@ public sealed record NodeDeregistered(NodeId Node) : Event
 
     internal override EventSubjects Subjects => new(null, Node);
 
-    internal override VisibleTo VisibleTo => VisibleTo.Everyone;
+    internal override VisibleTo VisibleTo => VisibleTo.NodeViewers;
 
     internal override PeerEffect PeerEffect => PeerEffect.ListedPeer;
 
@@ -62,7 +62,7 @@ public sealed record NodeKeyRotated(NodeId Node, uint KeyVersion) : Event
 
     internal override EventSubjects Subjects => new(null, Node);
 
-    internal override VisibleTo VisibleTo => VisibleTo.Everyone;
+    internal override VisibleTo VisibleTo => VisibleTo.NodeViewers;
 
     internal override PeerEffect PeerEffect => PeerEffect.ListedPeer;
 
@@ -111,7 +111,7 @@ public sealed record TaskExecChanged(NodeId Node, bool OldEnabled, bool NewEnabl
 
     internal override EventSubjects Subjects => new(null, Node);
 
-    internal override VisibleTo VisibleTo => VisibleTo.Everyone;
+    internal override VisibleTo VisibleTo => VisibleTo.NodeViewers;
 
     internal override PeerEffect PeerEffect => PeerEffect.None;
 

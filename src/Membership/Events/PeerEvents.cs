@@ -76,7 +76,7 @@ public sealed record NodeSuspensionSet(NodeId Node, bool Suspended) : Event
 
     internal override EventSubjects Subjects => new(Watched.Id, Node);
 
-    internal override VisibleTo VisibleTo => VisibleTo.Everyone;
+    internal override VisibleTo VisibleTo => VisibleTo.NodeViewers;
 
     internal override PeerEffect PeerEffect => PeerEffect.AnyPeer;
 

@@ -9,6 +9,9 @@ internal enum VisibleTo
     /// <summary>The affected node.</summary>
     Node,
 
+    /// <summary>Anyone who can see the affected node.</summary>
+    NodeViewers,
+
     /// <summary>The network's owner, admins and admin token, and the affected node.</summary>
     NetworkManagers,
 

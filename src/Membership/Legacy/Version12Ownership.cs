@@ -1,5 +1,6 @@
 using Membership.Events;
 using Membership.Mutations;
+using Membership.State;
 
 namespace Membership.Legacy;
 
@@ -10,7 +11,7 @@ internal static class Version12Ownership
     /// <summary>Makes the member the owner if the network has none.</summary>
     public static bool TryClaim(MutationContext c, NetworkId network, NodeId node, in Member member)
     {
-        if (c.State.Tables.Owners.ContainsKey(network)) return false;
+        if (c.State.Tables.HasOwner(c.State.GetNetwork(network))) return false;
         c.State.ChangeMember(network, node, member with { Role = Role.Owner });
         c.EmitOwnerChanged(new(network, NodeId.Nobody, node, OwnerChangeCause.Succession));
         return true;

@@ -6,5 +6,5 @@ namespace Membership.Legacy;
 internal static class Version8Succession
 {
     public static NodeId Find(in Tables t, NetworkId network) =>
-        Succession.FindLive(t, network, t.AdminsByJoin) ?? Succession.FindLive(t, network, t.MembersByJoin) ?? default;
+        Version13Succession.FindLive(t, network, t.AdminsByJoin) ?? Version13Succession.FindLive(t, network, t.MembersByJoin) ?? default;
 }

@@ -89,16 +89,16 @@ public readonly record struct Actor : IJsonOnDeserializing
         new(ActorKind.NetworkAdmin, network.Value, version, level, null);
 
     /// <summary>A node with the key that it has when the replica applies the change.</summary>
-    public static Actor ForNode(NodeId node) => new(ActorKind.Node, node.Value, 1, default, null) { MeansCurrentKey = true };
+    public static Actor ForNode(NodeId node) => new(ActorKind.Node, node.Number, 1, default, null) { MeansCurrentKey = true };
 
     /// <summary>A node that signed with the key of this version. Since state version 5, the version 0 stands for the current key.</summary>
-    public static Actor ForNode(NodeId node, ulong keyVersion = 1) => new(ActorKind.Node, node.Value, keyVersion, default, null);
+    public static Actor ForNode(NodeId node, ulong keyVersion = 1) => new(ActorKind.Node, node.Number, keyVersion, default, null);
 
     /// <summary>A key that signed its own registration.</summary>
     public static Actor ForKey(PublicKey key) => new(ActorKind.Key, 0, 0, default, new(key));
 
     /// <summary>Returns true when the actor is this node.</summary>
-    public bool Is(NodeId node) => Kind == ActorKind.Node && Id == node.Value;
+    public bool Is(NodeId node) => Kind == ActorKind.Node && Id == node.Number;
 
     /// <summary>Returns true when this key has signed its own registration.</summary>
     internal bool Holds(PublicKey key) => Kind == ActorKind.Key && PublicKey == key;

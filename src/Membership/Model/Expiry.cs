@@ -24,10 +24,23 @@ public readonly record struct Expiry : IJsonOnDeserialized
     /// <summary>The seconds after the change, or the date in Unix seconds; 0 for no expiry.</summary>
     [JsonRequired]
     [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
-    public long Seconds { get; init; }
+    public long Seconds
+    {
+        get;
+        init => (field, IsImplied) = (value, false);
+    }
 
     /// <summary>True when <see cref="Seconds"/> is a date.</summary>
     public bool IsDate { get; init; }
+
+    /// <summary>True for a default that no caller has stated. It is part of the value, because the configuration binder assigns every property.</summary>
+    internal bool IsImplied { get; init; }
+
+    /// <summary>Returns true for the same duration or the same date.</summary>
+    public bool Equals(Expiry other) => Seconds == other.Seconds && IsDate == other.IsDate;
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => (int)Seconds;
 
     /// <summary>Returns an expiry at this time after the change. The time is rounded up to whole seconds.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The time is not positive.</exception>

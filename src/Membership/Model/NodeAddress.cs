@@ -18,9 +18,12 @@ public readonly record struct NodeAddress(NetworkId Network, NodeId Node) : ISpa
     private const int GroupsLength = 14;
 
     /// <summary>Returns the address as text.</summary>
-    public override string ToString() => string.Create(
-        NumberFormatInfo.InvariantInfo,
-        $"{Network.Value}:{Network.Value:X4}.{Node.Value >> 16:X4}.{Node.Value & 0xFFFF:X4}");
+    /// <exception cref="InvalidOperationException">The node is a placeholder of a transaction.</exception>
+    public override string ToString()
+    {
+        var node = Node.RequireNumber();
+        return string.Create(NumberFormatInfo.InvariantInfo, $"{Network.Value}:{Network.Value:X4}.{node >> 16:X4}.{node & 0xFFFF:X4}");
+    }
 
     /// <summary>Parses an address. Hex digits can have either case. The decimal and the hexadecimal number of the network must be equal.</summary>
     /// <param name="s">The text.</param>
@@ -60,7 +63,7 @@ public readonly record struct NodeAddress(NetworkId Network, NodeId Node) : ISpa
         }
 
         result = new(new(network), new((uint)high << 16 | low));
-        return true;
+        return !result.Node.IsPlaceholder;
     }
 
     /// <summary>Parses an address. Hex digits can have either case. The decimal and the hexadecimal number of the network must be equal.</summary>

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
 using System.Text.Json.Serialization;
+using Microsoft.Extensions.Configuration;
 
 namespace Membership;
 
@@ -41,7 +43,9 @@ public readonly record struct TagPair
 }
 
 /// <summary>Determines which members of a network are peers: two members whose tags match one of the pairs. Two rules are equal when their pairs are.</summary>
+/// <remarks>In configuration, write the pairs as one string, such as <c>client:server, server:server</c>.</remarks>
 [JsonConverter(typeof(ValueJsonConverter))]
+[TypeConverter(typeof(TextTypeConverter.OfRules))]
 public sealed class PeerRules : IEquatable<PeerRules>
 {
     /// <summary>The greatest number of pairs that a network can have.</summary>
@@ -62,6 +66,18 @@ public sealed class PeerRules : IEquatable<PeerRules>
 
     /// <summary>True when the rules are those of a new network.</summary>
     public bool IsDefault => Pairs is [{ First: TagPair.Any, Second: TagPair.Any }];
+
+    /// <summary>Makes the configuration binder reject a list, which it would otherwise ignore, leaving the default rules.</summary>
+    [ConfigurationKeyName("0")]
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    [SuppressMessage("Performance", "CA1822", Justification = "The binder reads only instance properties.")]
+    public NotAList? ListSetting => null;
+
+    /// <inheritdoc cref="ListSetting"/>
+    [ConfigurationKeyName($"{nameof(Pairs)}:0")]
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    [SuppressMessage("Performance", "CA1822", Justification = "The binder reads only instance properties.")]
+    public NotAList? PairsSetting => null;
 
     /// <summary>Returns true when two members with these tags are peers, unless one of them is suspended.</summary>
     public bool Connects(ImmutableArray<string> tags, ImmutableArray<string> otherTags) => SightOf(tags).Includes(otherTags);
@@ -98,6 +114,11 @@ public sealed class PeerRules : IEquatable<PeerRules>
     private static bool IsSide(string side, Limits limits) => side == TagPair.Any || NameRules.IsLabel(side, limits.TagBytesMax);
 
     private static bool Matches(string side, ImmutableArray<string> tags) => side == TagPair.Any || tags.Contains(side);
+
+    /// <summary>A type to which no setting converts.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    [TypeConverter(typeof(TextTypeConverter.OfListItem))]
+    public abstract class NotAList;
 }
 
 /// <summary>The members of a network that one member sees: all, or those that have one of some tags.</summary>

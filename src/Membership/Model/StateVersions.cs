@@ -83,4 +83,22 @@ internal static class StateVersions
 
     /// <summary>A transaction no longer sees the expired memberships of a node that it names by a key from one of its own steps.</summary>
     public const uint RotatedKeysInTransactions = 13;
+
+    /// <summary>Lets the registry own a network, and lets only an admin succeed an owner.</summary>
+    public const uint RegistryOwner = 14;
+
+    /// <summary>Revokes the tokens of every member that another caller removes.</summary>
+    public const uint RemovedTokens = 14;
+
+    /// <summary>A registration no longer returns another person's node, and a join key without tags no longer clears a member's tags.</summary>
+    public const uint KnownMachines = 14;
+
+    /// <summary>Rejects the enrolment of a suspended machine, but still renews its lease.</summary>
+    public const uint SuspendedEnrolments = 14;
+
+    /// <summary>Records the time of each node's last renewal.</summary>
+    public const uint RenewalTimes = 14;
+
+    /// <summary>Adds the event <c>cluster.held_records_changed</c>.</summary>
+    public const uint HeldRecordEvents = 14;
 }

@@ -5,7 +5,7 @@ using System.Globalization;
 namespace Membership;
 
 /// <summary>Reads a value from a string in configuration. Without a converter, the binder ignores the string and leaves the default.</summary>
-/// <remarks>MVC binds a type that has such a converter from the query, so one that programs already read from a body must not get any.</remarks>
+/// <remarks>MVC binds a type that has such a converter from the query, so a struct also needs <see cref="MustBeBoundAttribute"/>.</remarks>
 /// <param name="parse">Throws a <see cref="FormatException"/> for an invalid string.</param>
 internal abstract class TextTypeConverter(Func<string, object> parse) : TypeConverter
 {
@@ -19,8 +19,11 @@ internal abstract class TextTypeConverter(Func<string, object> parse) : TypeConv
 
     private static TagPair ParsePair(string text) => TagPair.TryParse(text, out var pair) ? pair : throw new FormatException("A pair of tags is ONE:OTHER.");
 
+    private static PeerRules ParseRules(string text) =>
+        new(text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).Select(ParsePair));
+
     // A plain number is rejected, because TimeSpan would read it as days.
-    private static Expiry ParseExpiry(string text)
+    internal static Expiry ParseExpiry(string text)
     {
         var culture = CultureInfo.InvariantCulture;
         string[] dates = ["yyyy-MM-dd", "yyyy-MM-dd'T'HH:mmK", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK"];
@@ -36,4 +39,11 @@ internal abstract class TextTypeConverter(Func<string, object> parse) : TypeConv
     internal sealed class OfExpiry() : TextTypeConverter(text => ParseExpiry(text));
 
     internal sealed class OfPair() : TextTypeConverter(text => ParsePair(text));
+
+    internal sealed class OfRules() : TextTypeConverter(text => ParseRules(text));
+
+    internal sealed class OfContent() : TextTypeConverter(text => ValueContent.FromText(text));
+
+    internal sealed class OfListItem() : TextTypeConverter(
+        _ => throw new FormatException("Peer rules are one string, such as \"client:server, server:server\", and not a list."));
 }

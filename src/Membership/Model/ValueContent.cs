@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Text;
 
@@ -19,6 +20,8 @@ public enum ValueKind : byte
 /// <summary>The content of a value: text, JSON or bytes. A string converts to text. The default is the empty text.</summary>
 /// <param name="Kind">The kind.</param>
 /// <param name="Bytes">The bytes; UTF-8 for text and JSON. They must not change afterwards.</param>
+[TypeConverter(typeof(TextTypeConverter.OfContent))]
+[MustBeBound(ErrorMessage = "The query has no {0}. To read a value's content from JSON, mark the parameter with [FromBody].")]
 public readonly record struct ValueContent(ValueKind Kind, ReadOnlyMemory<byte> Bytes)
 {
     private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);

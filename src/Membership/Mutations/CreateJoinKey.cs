@@ -15,14 +15,20 @@ namespace Membership;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CreateJoinKey(NetworkId Network, uint KeyId, TokenVerifier Verifier) : Mutation
 {
+    /// <summary>The uses of a key whose request states none.</summary>
+    internal const uint DefaultUses = 1;
+
+    /// <summary>The expiry of a key whose request states none.</summary>
+    internal static Expiry DefaultExpiry => TimeSpan.FromDays(90);
+
     /// <summary>A text for people: up to 256 UTF-8 bytes without control characters.</summary>
     public string Label { get; init; } = "";
 
-    /// <summary>The expiry of the key, within the next ten years.</summary>
-    public Expiry Expiry { get; init; }
+    /// <summary>The expiry of the key, within the next ten years; default 90 days.</summary>
+    public Expiry Expiry { get; init; } = DefaultExpiry;
 
-    /// <summary>The number of nodes that the key admits; 0 for any number.</summary>
-    public uint Uses { get; init; }
+    /// <summary>The number of nodes that the key admits, by default one; 0 for any number.</summary>
+    public uint Uses { get; init; } = DefaultUses;
 
     /// <summary>The tags of the new members.</summary>
     public ImmutableArray<string> Tags { get; init; } = [];

@@ -6,29 +6,30 @@ using Membership.State;
 
 namespace Membership;
 
-/// <summary><c>create_network</c>: creates a network. Its creator becomes the owner.</summary>
+/// <summary><c>create_network</c>: creates a network. Its creator becomes the owner, or else the registry.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CreateNetwork : Mutation
 {
-    /// <summary>The creator and owner.</summary>
-    public required NodeId Creator { get; init; }
+    /// <summary>The creator and owner; null for a network that the registry owns.</summary>
+    public NodeId? Creator { get; init; }
 
     /// <summary>The name.</summary>
     public required string Name { get; init; }
 
     /// <summary>
-    /// The join rule; 0 for an unknown text. The parser accepts an unknown text, so that the state machine makes all checks in the specified order.
+    /// The join rule, by default <see cref="JoinRule.Invite"/>. The parser reads an unknown text as 0, so that the state machine makes all checks in the
+    /// specified order.
     /// </summary>
-    public JoinRule JoinRule { get; init; } = JoinRule.Open;
+    public JoinRule JoinRule { get; init; } = JoinRule.Invite;
 
-    /// <summary>The verifier of the join token; needed for the rule <see cref="JoinRule.Token"/>. A replica refuses it for an open network.</summary>
+    /// <summary>The verifier of the join token; needed for the rule <see cref="JoinRule.Token"/>. A replica rejects it for any other rule.</summary>
     public TokenVerifier? JoinToken { get; init; }
 
     /// <summary>The verifier of the network's admin token; null when there is none.</summary>
     public TokenVerifier? AdminToken { get; init; }
 
-    /// <summary>The enterprise flag.</summary>
-    public bool Enterprise { get; init; }
+    /// <summary>The enterprise flag; default true.</summary>
+    public bool Enterprise { get; init; } = true;
 
     /// <summary>The rules of a managed network; null for other networks.</summary>
     public RuleSet? Rules { get; init; }
@@ -46,7 +47,12 @@ public sealed record CreateNetwork : Mutation
 
     internal override MutationSubject Subject => default;
 
-    internal override uint FieldsSinceVersion => JoinRule == JoinRule.Approval ? StateVersions.Lifetimes : 0;
+    internal override uint FieldsSinceVersion => this switch
+    {
+        { Creator: null } => StateVersions.RegistryOwner,
+        { JoinRule: JoinRule.Approval } => StateVersions.Lifetimes,
+        _ => 0,
+    };
 
     internal override ShapeFault? CheckShape() => ShapeFault.Node(Creator, "node_id") ?? ShapeFault.Text(Name, "name");
 
@@ -69,7 +75,7 @@ public sealed record CreateNetwork : Mutation
         r.ReadArrayHeaderOf(9);
         return new()
         {
-            Creator = r.ReadNodeId(),
+            Creator = r.StateVersion < StateVersions.RegistryOwner ? r.ReadNodeId() : r.ReadOptionalNodeId(),
             Name = r.ReadText(),
             JoinRule = (JoinRule)r.ReadByte(),
             JoinToken = FieldFormats.ReadOptionalVerifier(ref r),
@@ -90,9 +96,7 @@ public sealed record CreateNetwork : Mutation
         if (Verdict == Code.ExprPolicyInvalid || ExprPolicy.Length > c.Limits.ExprPolicyBytesMax) return Code.ExprPolicyInvalid;
         if (NetworkNames.Check(c, Name) is var name and not Code.Ok) return name;
         if (JoinRules.Check(c, JoinRule, JoinToken is not null, Enterprise) is var rule and not Code.Ok) return rule;
-        if (!c.State.IsRegistered(Creator)) return Code.NodeNotFound;
-        if (c.State.Tables.IsSuspended(Creator)) return Code.Suspended;
-        if (Admission.IsAtItsLimit(c, Creator)) return Code.TooManyMemberships;
+        if (CheckCreator(c) is var creator and not Code.Ok) return creator;
         if (NetworkNames.IsTaken(c, Name)) return Code.NameTaken;
         if (!NetworkIds.TryTake(c, out var id)) return Code.IdSpaceExhausted;
 
@@ -106,11 +110,20 @@ public sealed record CreateNetwork : Mutation
             JoinToken = JoinRule == JoinRule.Token ? new(c.Revision, JoinToken!.Value) : null,
             AdminToken = AdminToken is { } token ? new(c.Revision, token) : null,
             Rules = Rules,
+            IsOwnedByRegistry = Creator is null,
         });
         c.State.PutExprPolicy(id, ExprPolicy);
-        c.State.AddMember(id, Creator, Admission.NewMember(c, Role.Owner));
+        if (Creator is { } owner) c.State.AddMember(id, owner, Admission.NewMember(c, Role.Owner));
         c.Results = new(Network: id);
-        c.Emit(new NetworkCreated(id, Name, JoinRule, Creator, Enterprise, Managed: Rules is not null));
+        c.Emit(new NetworkCreated(id, Name, JoinRule, Creator ?? NodeId.Nobody, Enterprise, Managed: Rules is not null));
         return Code.Ok;
+    }
+
+    private Code CheckCreator(MutationContext c)
+    {
+        if (Creator is not { } creator) return Code.Ok;
+        if (!c.State.IsRegistered(creator)) return Code.NodeNotFound;
+        if (c.State.Tables.IsSuspended(creator)) return Code.Suspended;
+        return Admission.IsAtItsLimit(c, creator) ? Code.TooManyMemberships : Code.Ok;
     }
 }

@@ -70,6 +70,7 @@ public sealed record EnrolNode(PublicKey PublicKey, NetworkId Network, uint KeyI
         // 4. The key enrols, and does not refuse the pair. The node is not suspended.
         if (JoinKeyUse.FindAdmitting(c, KeyName, Proof, PublicKey) is not { Enrols: true } key) return Code.JoinTokenInvalid;
         if (c.State.Tables.IsSuspended(id)) return Code.Suspended;
+        if (c.StateVersion >= StateVersions.SuspendedEnrolments && c.State.Tables.IsOrWillBeSuspended(Network, id, PublicKey)) return Code.Suspended;
 
         // 5. There is room for the member.
         if (Admission.CheckRoom(c, network, id) is var room and not Code.Ok) return room;
@@ -113,18 +114,21 @@ public sealed record EnrolNode(PublicKey PublicKey, NetworkId Network, uint KeyI
     // The date 0 stands for no expiry.
     private static uint EarlierOf(uint one, uint other) => one == 0 || other == 0 ? Math.Max(one, other) : Math.Min(one, other);
 
-    // An agent enrols at each start. For a suspended member, that only renews the lease. A new key takes effect at the first start after it is resumed.
-    private Code RenewSuspended(MutationContext c, NodeId id, Node node, JoinKeyRow? key)
+    // A new key takes effect at the first enrolment after the member is resumed.
+    private Code RejectSuspended(MutationContext c, NodeId id, Node node, JoinKeyRow? key)
     {
         var last = UsedKeys.LastEnrolling(node, Network);
         if (last is null && key is not { Enrols: true }) return Code.JoinTokenInvalid;
+        if (c.StateVersion >= StateVersions.SuspendedEnrolments) return Code.Suspended;
+
+        // Up to state version 13, the enrolment succeeds, and only renews the lease.
         return RenewAndAnswer(c, id, wasMember: true, isApplied: last is { IsApplied: true } used && used.Name == KeyName);
     }
 
     private Code EnrolAgain(MutationContext c, NodeId id, Node node)
     {
         var key = JoinKeyUse.FindValid(c, KeyName, Proof);
-        if (c.State.Tables.IsSuspended(Network, id)) return RenewSuspended(c, id, node, key);
+        if (c.State.Tables.IsSuspended(Network, id)) return RejectSuspended(c, id, node, key);
         if (key is { Enrols: true } && !node.UsedJoinKeys.Any(used => used.Name == KeyName))
             return RenewAndAnswer(c, id, wasMember: true, JoinKeyTerms.Apply(c, KeyName, key, id));
 

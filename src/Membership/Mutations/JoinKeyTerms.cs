@@ -28,7 +28,7 @@ internal static class JoinKeyTerms
     {
         var lifetime = SetLifetime(c, name.Network, key, id);
         var tags = SetTags(c, name.Network, key, id);
-        var isExpiryKept = !MayReplaceExpiry(c, name.Network, id) && EndOfMember(c, key) != c.State.Tables.Ends.OwnEndOf(name.Network, id);
+        var isExpiryKept = !MayReplaceExpiry(c, name.Network, key, id) && EndOfMember(c, key) != c.State.Tables.Ends.OwnEndOf(name.Network, id);
         if (lifetime == Term.Kept || tags == Term.Kept || isExpiryKept) return false;
         UsedKeys.Note(c.State, id, name, enrols: true);
         return true;
@@ -50,11 +50,11 @@ internal static class JoinKeyTerms
     private static Term SetTags(MutationContext c, NetworkId network, JoinKeyRow key, NodeId id)
     {
         var member = c.State.GetMember(network, id);
-        if (member.Tags.AsSpan().SequenceEqual(key.Tags.AsSpan())) return Term.Equal;
+        if (LeavesTags(c, key) || member.Tags.AsSpan().SequenceEqual(key.Tags.AsSpan())) return Term.Equal;
         if (!member.TagsSetter.YieldsToKey) return Term.Kept;
 
         // The tags of a key for guests must not outlast the lifetime that comes with them.
-        if (key.MemberLifetimeS > 0 && !MayReplaceExpiry(c, network, id)) return Term.Kept;
+        if (key.MemberLifetimeS > 0 && !MayReplaceExpiry(c, network, key, id)) return Term.Kept;
         TagChange.Set(c, network, id, member, key.Tags, new(SetterKind.JoinKey));
         return Term.Replaced;
     }
@@ -64,7 +64,7 @@ internal static class JoinKeyTerms
         var end = EndOfMember(c, key);
         var current = c.State.Tables.Ends.OwnEndOf(network, id);
         if (end == current) return Term.Equal;
-        if (!MayReplaceExpiry(c, network, id)) return Term.Kept;
+        if (!MayReplaceExpiry(c, network, key, id)) return Term.Kept;
         if (KeptExpiries.LimitOf(c.State, network, id) is var kept && kept.End < end)
         {
             SetMemberExpiry.Set(c, network, id, new(kept.End), kept.Setter);
@@ -75,9 +75,17 @@ internal static class JoinKeyTerms
         return Term.Replaced;
     }
 
-    // A member that has joined without a key was admitted for good, so a key must not turn it into a guest.
-    private static bool MayReplaceExpiry(MutationContext c, NetworkId network, NodeId id) =>
-        c.State.TryGetMember(network, id, out var member) && member is { Role: Role.Member, ExpirySetter.Kind: SetterKind.JoinKey };
+    private static bool LeavesTags(MutationContext c, JoinKeyRow key) => key.Tags.IsEmpty && c.StateVersion >= StateVersions.KnownMachines;
+
+    private static bool MayReplaceExpiry(MutationContext c, NetworkId network, JoinKeyRow key, NodeId id)
+    {
+        // A member that has joined without a key was admitted for good, so a key must not turn it into a guest.
+        if (!c.State.TryGetMember(network, id, out var member) || member is not { Role: Role.Member, ExpirySetter.Kind: SetterKind.JoinKey }) return false;
+
+        // The tags of an earlier key must not outlast the lifetime that came with them.
+        var keepsEarlierTags = LeavesTags(c, key) && member is { Tags.IsEmpty: false, TagsSetter.Kind: SetterKind.JoinKey };
+        return !keepsEarlierTags || EndOfMember(c, key) <= c.State.Tables.Ends.OwnEndOf(network, id);
+    }
 
     private static long EndOfMember(MutationContext c, JoinKeyRow key) => c.State.EndIn(key.MemberLifetimeS * 1000L);
 

@@ -7,8 +7,8 @@ using Membership.State;
 namespace Membership;
 
 /// <summary>
-/// <c>leave_network</c>: ends a membership and removes the member's tags and the invites that it sent. When an owner leaves, another member becomes the
-/// owner.
+/// <c>leave_network</c>: ends a membership and removes the member's tags and the invites that it sent. When an owner leaves, an admin or the registry becomes
+/// the owner.
 /// </summary>
 /// <param name="Node">The node.</param>
 /// <param name="Network">The network.</param>

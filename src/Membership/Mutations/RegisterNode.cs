@@ -6,7 +6,7 @@ using Membership.State;
 
 namespace Membership;
 
-/// <summary><c>register_node</c>: assigns a node id to a public key, or returns the existing id.</summary>
+/// <summary><c>register_node</c>: assigns a node id to a public key, or returns the existing id unless that node has another external id.</summary>
 /// <param name="PublicKey">The key; the default value when <paramref name="Verdict"/> is not <see cref="Code.Ok"/>.</param>
 /// <param name="ExternalId">The external id, 0 to 256 UTF-8 bytes; null when the request has none. Only the holder of an admin token can set it.</param>
 /// <param name="Verdict">The result of the check of the key before the proposal: <see cref="Code.Ok"/> or <see cref="Code.KeyInvalid"/>.</param>
@@ -66,9 +66,11 @@ public sealed record RegisterNode(PublicKey PublicKey, string? ExternalId = null
         return Code.Ok;
     }
 
-    private static Code AnswerForHolder(MutationContext c, State.KeyHolder holder)
+    private Code AnswerForHolder(MutationContext c, State.KeyHolder holder)
     {
         if (!c.State.TryGetNode(holder.Node, out var node) || node.KeyVersion != holder.Version) return Code.KeyInUse;
+        var isOfAnotherPerson = ExternalId is { Length: > 0 } && ExternalId != node.ExternalId;
+        if (isOfAnotherPerson && c.StateVersion >= StateVersions.KnownMachines) return Code.KeyInUse;
         c.Results = new() { Node = holder.Node, Existed = true };
         return Code.Ok;
     }

@@ -41,9 +41,14 @@ public sealed record RenewNode(NodeId Node) : Mutation
         return Code.Ok;
     }
 
-    /// <summary>Stores the ends of a node, with a lifetime that begins now.</summary>
-    internal static void Renew(MutationContext c, NodeId node, StoredNodeExpiry end)
+    /// <summary>Records a renewal, and stores the ends of a node with a lifetime that begins now.</summary>
+    internal static void Renew(MutationContext c, NodeId node, StoredNodeExpiry end) =>
+        Restart(c, node, end with { RenewedAt = c.StateVersion >= StateVersions.RenewalTimes ? c.Now : 0 });
+
+    /// <summary>Stores the ends of a node with a lifetime that begins now, without recording a renewal.</summary>
+    internal static void Restart(MutationContext c, NodeId node, StoredNodeExpiry end)
     {
+        if (end.LifetimeS == 0) end = end with { RenewedAt = 0 };
         end = end with { Renewed = c.State.EndIn(end.LifetimeS * 1000L) };
         c.Results = new() { Node = node, ExpiresAt = c.State.DateOf(end.Earlier) };
         if (end.LifetimeS > 0 && c.State.Header.RenewalWait > 0)

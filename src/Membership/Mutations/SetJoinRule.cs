@@ -14,7 +14,7 @@ namespace Membership;
 /// <param name="JoinRule">
 /// The rule; 0 for an unknown text. The parser accepts an unknown text, so that the state machine makes all checks in the specified order.
 /// </param>
-/// <param name="Token">The verifier of the token; used with the rule <see cref="JoinRule.Token"/>. A replica refuses it for an open network.</param>
+/// <param name="Token">The verifier of the token; used with the rule <see cref="JoinRule.Token"/>. A replica rejects it for any other rule.</param>
 /// <param name="Node">The node id of the sender; null when the request has none. If the actor is a node, the id must be that of the actor.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SetJoinRule(NetworkId Network, JoinRule JoinRule, TokenVerifier? Token = null, NodeId? Node = null)

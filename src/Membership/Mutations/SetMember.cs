@@ -8,7 +8,7 @@ namespace Membership;
 /// <summary><c>set_member</c>: makes a node a member with the given role, under any join rule. Only admins may send it.</summary>
 /// <param name="Network">The network.</param>
 /// <param name="Target">The node.</param>
-/// <param name="Role">The role. The first member of an empty network always becomes its owner. A former owner becomes an admin.</param>
+/// <param name="Role">The role. A former owner becomes an admin.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SetMember(NetworkId Network, NodeId Target, Role Role) : Mutation
 {

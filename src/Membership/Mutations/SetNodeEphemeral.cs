@@ -7,7 +7,7 @@ using Membership.State;
 
 namespace Membership;
 
-/// <summary><c>set_node_ephemeral</c>: gives a node a lease, so that it expires unless it renews the lease. The command also counts as a renewal.</summary>
+/// <summary><c>set_node_ephemeral</c>: gives a node a lease, so that it expires unless it renews the lease. The lease begins anew.</summary>
 /// <remarks>A node cannot exceed or remove a lifetime that an admin has set.</remarks>
 /// <param name="Node">The node.</param>
 /// <param name="LifetimeS">The TTL of the lease in seconds: 30 s to ten years, or 0 for a permanent node.</param>
@@ -57,11 +57,13 @@ public sealed record SetNodeEphemeral(NodeId Node, uint LifetimeS) : Mutation
         return Code.Ok;
     }
 
-    /// <summary>Gives a node a lifetime and the longest one that it may choose, and renews the node.</summary>
+    /// <summary>Gives a node a lifetime and the longest one that it may choose, and restarts its lease. Only the node's own request is a renewal.</summary>
     internal static void Set(MutationContext c, NodeId id, uint lifetimeS, uint maxS, Setter setter)
     {
         var old = c.State.EndOfNode(id);
-        RenewNode.Renew(c, id, old with { LifetimeS = lifetimeS, LifetimeMaxS = maxS });
+        var end = old with { LifetimeS = lifetimeS, LifetimeMaxS = maxS };
+        if (c.Actor.Is(id)) RenewNode.Renew(c, id, end);
+        else RenewNode.Restart(c, id, end);
         var node = c.State.GetNode(id);
         if (lifetimeS != old.LifetimeS)
         {

@@ -18,7 +18,7 @@ internal static class StandIns
     /// <summary>Returns the step and the tag of a stand-in; null for the id of a node.</summary>
     public static (int Step, int Tag)? Read(NodeId node)
     {
-        var (step, tag) = ((int)(node.Value & ~FirstUntagged), (int)(~node.Value >> StepBits));
+        var (step, tag) = ((int)(node.Number & ~FirstUntagged), (int)(~node.Number >> StepBits));
         return tag <= TagMax && step < Limits.Production.TransactionStepsMax ? (step, tag) : null;
     }
 

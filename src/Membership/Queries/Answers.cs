@@ -34,6 +34,9 @@ public sealed record NetworkAnswer(
 
     /// <summary>Determines which members are peers.</summary>
     public PeerRules PeerRules { get; init; } = PeerRules.Everybody;
+
+    /// <summary>True when the registry owns the network, so that no member has the role <see cref="Role.Owner"/>.</summary>
+    public bool IsOwnedByRegistry { get; init; }
 }
 
 /// <summary>A member in a query result.</summary>
@@ -75,18 +78,6 @@ public sealed record MemberAnswer(NodeAddress Address, Role Role, ImmutableArray
     public bool IsNodeSuspended { get; init; }
 }
 
-/// <summary>Selects nodes from the list of all nodes. The result of such a query also contains the keys and external ids of the nodes.</summary>
-/// <param name="PublicKey">Selects the node that has or had this key; null for any key.</param>
-/// <param name="ExternalId">Selects the nodes with this external id, by default ignoring the case of ASCII letters; null for any external id.</param>
-public sealed record NodeSelection(PublicKey? PublicKey = null, string? ExternalId = null)
-{
-    /// <summary>True when the case of letters in <see cref="ExternalId"/> counts, as it does for the subjects of OpenID Connect.</summary>
-    public bool Exact { get; init; }
-
-    internal bool Selects(string externalId) =>
-        ExternalId is null || externalId == ExternalId || (!Exact && ExternalIdFolding.Fold(externalId) == ExternalIdFolding.Fold(ExternalId));
-}
-
 /// <summary>A node in a query result.</summary>
 /// <param name="Id">The node.</param>
 /// <param name="PublicKey">The current key.</param>
@@ -115,7 +106,7 @@ public sealed record NodeAnswer(
     /// <summary>The seconds for which a renewal keeps an ephemeral node; 0 for other nodes.</summary>
     public uint LifetimeS { get; init; }
 
-    /// <summary>The last renewal of an ephemeral node in Unix ms, moved later by any time in which leases were paused; null for other nodes.</summary>
+    /// <summary>The last renewal of an ephemeral node in Unix ms; null for other nodes, and until the first renewal.</summary>
     public long? RenewedAt { get; init; }
 
     /// <summary>For admins: the origin of the lifetime, or the caller that has removed it. Null if it is unknown or there is none.</summary>

@@ -13,7 +13,14 @@ public sealed record PeerSelection(NodeId Node)
     public NetworkId? Network { get; init; }
 
     /// <summary>Up to 16 names of values to include. A peer has only the values that <see cref="Node"/> may read, even when an admin asks.</summary>
-    public ImmutableArray<string> Values { get; init => field = value.IsDefault ? [] : value; } = [];
+    public IReadOnlyList<string> Values
+    {
+        get => Names;
+        init => Names = value is null or ImmutableArray<string> { IsDefault: true } ? [] : [.. value];
+    }
+
+    /// <inheritdoc cref="Values"/>
+    internal ImmutableArray<string> Names { get; init; } = [];
 
     /// <summary>
     /// True when a stream also reports the node itself, with its own selected values, so that a machine learns its address. Each change of the node

@@ -67,7 +67,7 @@ internal sealed class PeerSample(string version, Func<SharedPeer, byte[]> render
         return differences == 0;
     }
 
-    private static int PartOf(NodeId node) => (int)(node.Value % Parts);
+    private static int PartOf(NodeId node) => (int)(node.Number % Parts);
 
     private static ulong BitsOf(int part) => (ulong)ushort.MaxValue << (HashBits * part);
 
@@ -103,7 +103,7 @@ internal sealed class PeerSample(string version, Func<SharedPeer, byte[]> render
     private ulong HashOf(List<SharedPeer> peers)
     {
         var hash = peers.Count == PeersOfPart ? _version : 0;
-        foreach (var peer in peers) hash = XxHash64.HashToUInt64(render(peer), (long)(hash ^ peer.Peer.Node.Value));
+        foreach (var peer in peers) hash = XxHash64.HashToUInt64(render(peer), (long)(hash ^ peer.Peer.Node.Number));
         return hash;
     }
 }

@@ -15,8 +15,8 @@ internal readonly record struct PeerSight(
     public static PeerSight Of(PeerView view) => new(
         view.Networks,
         view.Sights,
-        view.Selection.Values.IsEmpty ? [] : view.Networks.RemoveAll(network => view.OwnMember(network).Role < Role.Admin),
-        view.Selection.Values);
+        view.Selection.Names.IsEmpty ? [] : view.Networks.RemoveAll(network => view.OwnMember(network).Role < Role.Admin),
+        view.Selection.Names);
 
     public bool Equals(PeerSight other) =>
         Networks.AsSpan().SequenceEqual(other.Networks.AsSpan()) && Managed.AsSpan().SequenceEqual(other.Managed.AsSpan())

@@ -29,7 +29,8 @@ internal static class PeerStream
     }
 
     /// <summary>Returns true when a selected value changes without events, so that a stream would miss its changes.</summary>
-    public static bool SelectsQuietValue(this PeerView view) => view.Selection.Values.Any(name => view.State.Tables.Values.DeclarationOf(name) is { Quiet: true });
+    public static bool SelectsQuietValue(this PeerView view) =>
+        view.Selection.Names.Any(name => view.State.Tables.Values.DeclarationOf(name) is { Quiet: true });
 
     /// <summary>Returns the page that brings a consumer to the state of the view.</summary>
     /// <param name="view">The present peers.</param>
@@ -122,8 +123,8 @@ internal static class PeerStream
     private static uint BasisOf(PeerView view, Peer? self, bool isRendered)
     {
         var (state, selection) = (view.State, view.Selection);
-        var basis = XxHash64.HashToUInt64(Encoding.UTF8.GetBytes(string.Join(' ', [state.ClusterId, .. selection.Values])));
-        basis = Add(Add(basis, state.FoundingId), selection.Node.Value);
+        var basis = XxHash64.HashToUInt64(Encoding.UTF8.GetBytes(string.Join(' ', [state.ClusterId, .. selection.Names])));
+        basis = Add(Add(basis, state.FoundingId), selection.Node.Number);
         basis = Add(basis, isRendered ? 1UL : 0);
         if (self is not null) basis = AddSelf(basis, self);
         foreach (var network in view.Networks)
@@ -131,7 +132,7 @@ internal static class PeerStream
             var own = view.OwnMember(network);
             basis = Add(Add(basis, network.Value), own.JoinRevision);
             if (view.SightIn(network) is { IsAll: false } sight) basis = Add(basis, sight.Tags);
-            basis = Add(Add(basis, own.Role >= Role.Admin && !selection.Values.IsEmpty ? 1UL : 0), state.Tables.HeirOf(network).Value);
+            basis = Add(Add(basis, own.Role >= Role.Admin && !selection.Names.IsEmpty ? 1UL : 0), state.Tables.HeirOf(network).Number);
             basis = AddStrangers(basis, view, network);
         }
 
@@ -147,7 +148,7 @@ internal static class PeerStream
         foreach (var (key, _) in t.Ends.MembersByNetwork.Between(new(network, 0, default), new(network, t.Ends.FixedNow + 1, default))) Note(key.Node);
         var latest = t.Ends.AreDates ? Math.Min(t.Ends.Now, view.OwnMember(network).JoinedAt) : t.Ends.Now;
         foreach (var id in t.FindUnindexed(network, latest, t.Ends.FixedNow)) Note(id);
-        return strangers.Aggregate(basis, static (sum, stranger) => Add(sum, stranger.Id.Value));
+        return strangers.Aggregate(basis, static (sum, stranger) => Add(sum, stranger.Id.Number));
 
         void Note(NodeId id)
         {
@@ -164,7 +165,7 @@ internal static class PeerStream
     }
 
     // The successor of an expired owner shows its new role before an event reports it.
-    private static ulong HeirsOf(PeerView view) => view.Networks.Aggregate(0UL, (basis, network) => Add(basis, view.State.Tables.HeirOf(network).Value));
+    private static ulong HeirsOf(PeerView view) => view.Networks.Aggregate(0UL, (basis, network) => Add(basis, view.State.Tables.HeirOf(network).Number));
 
     private static ulong Add(ulong basis, ImmutableArray<string> tags)
     {

@@ -76,7 +76,7 @@ internal sealed class PeerView(MembershipState state, PeerSelection selection)
     public Peer? FindSelf() => Describe(selection.Node, Networks);
 
     /// <summary>Returns true when a value is selected, and the node may read it of its peers. The answer is the same for each peer.</summary>
-    public bool Shows(Scope scope, string name) => selection.Values.Contains(name) && state.Tables.Values.DeclarationOf(name)?.Readers is { } level
+    public bool Shows(Scope scope, string name) => selection.Names.Contains(name) && state.Tables.Values.DeclarationOf(name)?.Readers is { } level
         && (level is ValueAccess.Peers or ValueAccess.Viewers
             || (scope.Network is { } network && Access.Grants(state.Tables, Actor.ForNode(selection.Node), network, level)));
 
@@ -104,6 +104,9 @@ internal sealed class PeerView(MembershipState state, PeerSelection selection)
         return new(peers.DrainToImmutable(), null);
     }
 
+    /// <summary>Returns all peers after an id, in ascending order.</summary>
+    public Page<Peer, NodeId> ListAll(NodeId after) => new([.. FirstAfter(after, state.Tables.Nodes.Count).Select(id => Find(id)!)], null);
+
     private static int BytesOf(StoredValue value) => RecordBytes + value.Name.Length + value.Content.Bytes.Length;
 
     private IEnumerable<NetworkId> NetworksIncluding(NodeId member) => member == selection.Node ? Networks : NetworksWith(member);
@@ -120,7 +123,7 @@ internal sealed class PeerView(MembershipState state, PeerSelection selection)
         return [];
     }
 
-    private bool ShowsOwn(string name) => selection.Values.Contains(name) && state.Tables.Values.DeclarationOf(name) is { Readers: not ValueAccess.Admins };
+    private bool ShowsOwn(string name) => selection.Names.Contains(name) && state.Tables.Values.DeclarationOf(name) is { Readers: not ValueAccess.Admins };
 
     private Peer? Describe(NodeId id, IEnumerable<NetworkId> shared)
     {
@@ -133,7 +136,7 @@ internal sealed class PeerView(MembershipState state, PeerSelection selection)
 
         if (networks.Count == 0 || !state.Tables.TryGetNode(id, out var node)) return null;
         var (values, bytes) = (ImmutableArray.CreateBuilder<StoredValue>(0), 0);
-        for (var i = -1; i < networks.Count && bytes <= ValueBytesMax && !selection.Values.IsEmpty; i++)
+        for (var i = -1; i < networks.Count && bytes <= ValueBytesMax && !selection.Names.IsEmpty; i++)
         {
             var scope = i < 0 ? Scope.Of(id) : Scope.Of(networks[i].Network, id);
             var (from, to) = ValueKey.RangeOf(scope);

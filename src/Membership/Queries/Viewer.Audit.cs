@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Membership.Audit;
+using Membership.Events;
 
 namespace Membership.Queries;
 
@@ -12,16 +13,24 @@ public sealed record AuditFilter
     /// <summary>Selects the records that name this node in an attribute.</summary>
     public NodeId? Node { get; init; }
 
-    /// <summary>Selects the records with this action.</summary>
+    /// <summary>Selects the records with this action. An action that does not exist is rejected.</summary>
     public string? Action { get; init; }
 
     /// <summary>Selects the records with this revision or a later one.</summary>
     public ulong? FromRevision { get; init; }
 
+    internal Code Check() => this switch
+    {
+        { Action: { } action } when !EventReader.IsAction(action) => Code.InvalidArgument,
+        { Network.IsBackbone: true } => Code.NetworkNotFound,
+        { Node.IsNobody: true } => Code.NodeNotFound,
+        _ => Code.Ok,
+    };
+
     internal bool Matches(AuditEntry entry) =>
         (Action is null || entry.Action == Action)
         && (Network is not { } network || Names(entry, "network_id", network.Value))
-        && (Node is not { } node || NodeAttributes.Any(attribute => Names(entry, attribute, node.Value)));
+        && (Node is not { } node || NodeAttributes.Any(attribute => Names(entry, attribute, node.Number)));
 
     private static readonly ImmutableArray<string> NodeAttributes =
         ["node_id", "target_node_id", "inviter_id", "creator_node_id", "old_owner", "new_owner"];
@@ -48,8 +57,7 @@ public sealed partial class Viewer
     {
         ArgumentNullException.ThrowIfNull(filter);
         if (!IsAdmin) return QueryResult<AuditAnswer>.Rejected(Code.AdminRequired);
-        if (filter.Network is { IsBackbone: true }) return QueryResult<AuditAnswer>.Rejected(Code.NetworkNotFound);
-        if (filter.Node is { IsNobody: true }) return QueryResult<AuditAnswer>.Rejected(Code.NodeNotFound);
+        if (filter.Check() is var code and not Code.Ok) return QueryResult<AuditAnswer>.Rejected(code);
         var audit = _state.Tables.Audit;
         var oldestRevision = audit.Count > 0 ? EventHistory.CompleteFrom(audit) : 0;
         var isCut = audit.Count > 0 && audit.First > 1;
@@ -106,8 +114,7 @@ public sealed partial class Viewer
         ArgumentNullException.ThrowIfNull(filter);
         ArgumentOutOfRangeException.ThrowIfLessThan(limit, 1);
         if (!IsAdmin) return QueryResult<Page<AuditEntry, ulong>>.Rejected(Code.AdminRequired);
-        if (filter.Network is { IsBackbone: true }) return QueryResult<Page<AuditEntry, ulong>>.Rejected(Code.NetworkNotFound);
-        if (filter.Node is { IsNobody: true }) return QueryResult<Page<AuditEntry, ulong>>.Rejected(Code.NodeNotFound);
+        if (filter.Check() is var code and not Code.Ok) return QueryResult<Page<AuditEntry, ulong>>.Rejected(code);
         var records = ImmutableArray.CreateBuilder<AuditEntry>();
         var number = Math.Min(before ?? ulong.MaxValue, _state.Header.LastAuditNumber + 1);
         for (var looked = 0; _state.Tables.Audit.TryGet(number - 1, out var record) && !(record.Revision < filter.FromRevision); looked++)

@@ -124,11 +124,15 @@ public sealed partial class Viewer
 
     private long? DateOf(long end) => ClusterClock.DateOf(_state.Header, end);
 
-    /// <summary><c>get_node</c>: returns a node. For a member of a network with peer rules, requires the node, a peer, a manager or an admin.</summary>
+    /// <summary><c>get_node</c>: returns a node.</summary>
+    /// <remarks>
+    /// Unless the directory is open, a node exists only for itself, admins, the members of its networks, and those who manage its invite or join request.
+    /// For a member of a network with peer rules, the query also requires a peer or a manager.
+    /// </remarks>
     public QueryResult<NodeAnswer> GetNode(NodeId id)
     {
-        if (!_state.Tables.TryGetNode(id, out var node)) return QueryResult<NodeAnswer>.Rejected(Code.NodeNotFound);
-        if (!MayKnowKeyOf(id)) return QueryResult<NodeAnswer>.Rejected(Code.NotAuthorized);
+        if (!_state.Tables.TryGetNode(id, out var node) || IsStrangerTo(id)) return QueryResult<NodeAnswer>.Rejected(Code.NodeNotFound);
+        if (IsHiddenByPeerRules(id)) return QueryResult<NodeAnswer>.Rejected(Code.NotAuthorized);
         return QueryResult<NodeAnswer>.Ok(new(
             id,
             node.PublicKey,
@@ -151,7 +155,7 @@ public sealed partial class Viewer
     /// <param name="selection">Selects nodes. Null selects all nodes, and the result then contains no keys and no external ids.</param>
     /// <param name="limit">The maximum number of items; null for all.</param>
     /// <param name="after">The position at the end of the previous page.</param>
-    /// <remarks>A selection by key or by external id uses an index. Only a selection of the empty external id reads all nodes.</remarks>
+    /// <remarks>A selection by key or by external id uses an index.</remarks>
     public QueryResult<Page<MemberAnswer, MemberCursor>> ListAllNodes(NodeSelection? selection, int? limit = null, MemberCursor? after = null)
     {
         if (!IsAdmin) return QueryResult<Page<MemberAnswer, MemberCursor>>.Rejected(Code.AdminRequired);
@@ -193,7 +197,7 @@ public sealed partial class Viewer
     }
 
     // The highest number is never a node id, so adding 1 to a valid id cannot overflow.
-    private static NodeId FirstAfter(NodeId? node) => new(node is { } last && last.Value < uint.MaxValue ? last.Value + 1 : 0);
+    private static NodeId FirstAfter(NodeId? node) => new(node is { } last && last.Number < uint.MaxValue ? last.Number + 1 : 0);
 
     private ImmutableArray<NetworkId> VisibleNetworksOf(NodeId id)
     {

@@ -20,11 +20,10 @@ public sealed partial class Viewer
         return page.Build();
     }
 
-    /// <summary><c>list_networks</c> with a name: returns the network with this name if the viewer can see it.</summary>
+    /// <summary><c>list_networks</c> with a name: returns the network with this name if the viewer can see it. No name finds the backbone.</summary>
     public Page<NetworkAnswer, NetworkId> ListNetworks(string name)
     {
         ArgumentNullException.ThrowIfNull(name);
-        if (name == NameRules.Backbone) return new([Backbone()], null);
         return _state.Tables.NetworkNames.TryGetValue(new(name), out var id) && TrySee(id, out var network) ? new([Describe(network)], null) : new([], null);
     }
 
@@ -110,5 +109,6 @@ public sealed partial class Viewer
         JoinTokenSetBy = SetterOf(network.Id, network.JoinToken),
         AdminTokenSetBy = SetterOf(network.Id, network.AdminToken),
         PeerRules = network.PeerRules,
+        IsOwnedByRegistry = _state.Tables.IsOwnedByRegistry(network),
     };
 }

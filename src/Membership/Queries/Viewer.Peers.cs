@@ -6,13 +6,13 @@ public sealed partial class Viewer
 {
     /// <summary><c>list_peers</c>: returns the peers of a node, ordered by id. Requires this node or an admin.</summary>
     /// <param name="selection">The node, and the values to include.</param>
-    /// <param name="limit">The maximum number of items; null for 1000. A page can be shorter although more pages follow.</param>
+    /// <param name="limit">The maximum number of items; null for all. With a limit, a page can be shorter although more pages follow.</param>
     /// <param name="after">The last peer on the previous page.</param>
     public QueryResult<Page<Peer, NodeId>> ListPeers(PeerSelection selection, int? limit = null, NodeId? after = null)
     {
         ArgumentNullException.ThrowIfNull(selection);
         var (code, view) = ViewPeers(selection);
-        return new(code, view?.List(after ?? default, limit));
+        return new(code, limit is null ? view?.ListAll(after ?? default) : view?.List(after ?? default, limit));
     }
 
     /// <summary><c>are_peers</c>: finds out whether two different nodes are peers in some network. Requires one of them or an admin.</summary>

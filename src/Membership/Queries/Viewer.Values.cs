@@ -53,7 +53,7 @@ public sealed partial class Viewer
 
     /// <summary><c>list_values</c>: returns the values that the viewer may read, ordered by network, node and name.</summary>
     /// <param name="selection">Selects the values.</param>
-    /// <param name="limit">The maximum number of items; null for no such limit. A page can be short or empty although more pages follow.</param>
+    /// <param name="limit">The maximum number of items; null for all. With a limit, a page can be short or empty although more pages follow.</param>
     /// <param name="after">The position at the end of the previous page.</param>
     public QueryResult<Page<StoredValue, ValueCursor>> ListValues(ValueSelection selection, int? limit = null, ValueCursor? after = null)
     {
@@ -71,8 +71,8 @@ public sealed partial class Viewer
             var isShown = IsShown(key, selection.Name);
 
             // A cursor shows the name of its value, so a page that ends within hidden values ends after their scope.
-            if (examined++ >= ValuesExaminedMax && key.Place != last.Place) return PageOf(items, new(last.Scope, "~"));
-            if (isShown && (items.Count == limit || bytes >= ValuePageBytesMax))
+            if (limit is not null && examined++ >= ValuesExaminedMax && key.Place != last.Place) return PageOf(items, new(last.Scope, "~"));
+            if (limit is not null && isShown && (items.Count == limit || bytes >= ValuePageBytesMax))
                 return PageOf(items, items is [.., var shown] ? new(shown.Scope, shown.Name) : null);
 
             last = key;

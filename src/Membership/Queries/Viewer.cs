@@ -5,10 +5,13 @@ using Membership.State;
 
 namespace Membership.Queries;
 
-/// <summary>Determines who can see a network that is not open.</summary>
+/// <summary>Determines who can see nodes, and networks that are not open.</summary>
 public enum DirectoryAccess
 {
-    /// <summary>The members of the network, the holder of the network's admin token, and the holders of a configured admin token.</summary>
+    /// <summary>
+    /// Registry admins see everything. A network and its members' nodes are visible to those members and to the network's admin token. A node is also visible
+    /// to itself, and to those who manage its invite or join request.
+    /// </summary>
     Members = 0,
 
     /// <summary>Every requester.</summary>
@@ -29,7 +32,7 @@ public sealed partial class Viewer
     /// <summary>Creates a viewer for a requester.</summary>
     /// <param name="state">The state.</param>
     /// <param name="requester">The authenticated sender; null for an anonymous one.</param>
-    /// <param name="access">Determines who can see a network that is not open.</param>
+    /// <param name="access">Determines who can see nodes, and networks that are not open.</param>
     public Viewer(MembershipState state, Actor? requester, DirectoryAccess access = DirectoryAccess.Members)
     {
         ArgumentNullException.ThrowIfNull(state);
@@ -61,6 +64,7 @@ public sealed partial class Viewer
         {
             VisibleTo.Admins => false,
             VisibleTo.Node => Is(applied.Event.Subjects.Node),
+            VisibleTo.NodeViewers => MaySee(applied.Event.Subjects.Node),
             VisibleTo.NetworkManagers => MaySeeOfNetwork(applied, onlyIfManaged: true),
             VisibleTo.NetworkViewers => MaySeeOfNetwork(applied, onlyIfManaged: false),
             VisibleTo.ValueReaders => MaySeeValue(applied, (ValueEvent)applied.Event),
@@ -70,7 +74,7 @@ public sealed partial class Viewer
     }
 
     /// <summary>Returns the events that the viewer can see. Returns the same array when nothing is hidden.</summary>
-    /// <remarks>Only admins see the names of people. If peer rules hide the key that has sent a request, its events name the node instead.</remarks>
+    /// <remarks>Only admins see the names of people. If the viewer cannot see the key that has sent a request, its events name the node instead.</remarks>
     public ImmutableArray<AppliedEvent> Show(ImmutableArray<AppliedEvent> events)
     {
         if (IsAdmin) return events;
@@ -98,27 +102,12 @@ public sealed partial class Viewer
     {
         if (applied.Actor.Kind != ActorKind.Key) return false;
         var node = NodeOfKey(applied);
-        if (!MayKnowKeyOf(node)) return true;
+        if (!MaySee(node)) return true;
         return applied.Event.Subjects.Network is { } network && Peering.HasRules(_state.Tables, network) && !_state.Tables.HasMember(network, node);
     }
 
     private NodeId NodeOfKey(AppliedEvent applied) =>
         _state.Tables.KeyHolders.TryGetValue(applied.Actor.PublicKey, out var holder) ? holder.Node : applied.Event.Subjects.Node;
-
-    // Keys are public, because nodes verify each other's signatures with them. Peer rules restrict the key of a member to its peers and its managers.
-    private bool MayKnowKeyOf(NodeId node)
-    {
-        if (IsAdmin || Is(node)) return true;
-        var isRestricted = false;
-        foreach (var network in _state.Tables.Members.NetworksOf(node))
-        {
-            if (!Peering.HasRules(_state.Tables, network) || !_state.Tables.HasMember(network, node)) continue;
-            if (CheckManages(network) == Code.Ok) return true;
-            isRestricted = true;
-        }
-
-        return !isRestricted || (_requester is { Kind: ActorKind.Node } actor && Peering.ArePeers(_state.Tables, actor.Node, node));
-    }
 
     /// <summary>Finds a network that the viewer can see. The specification calls this <c>See(net)</c>.</summary>
     private bool TrySee(NetworkId id, out Network network) =>

@@ -37,7 +37,7 @@ internal ref struct FieldWriter(IBufferWriter<byte> output)
 
     public void Write(NetworkId value) => _writer.Write(value.Value);
 
-    public void Write(NodeId value) => _writer.Write(value.Value);
+    public void Write(NodeId value) => _writer.Write(value.Number);
 
     public void Write(NodeId? value)
     {

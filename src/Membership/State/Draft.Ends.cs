@@ -154,13 +154,13 @@ internal sealed partial class Draft
         if (to == ExpiryTables.WithLease) ends.CountLeased(network, 1, _mark);
         if (from < ExpiryTables.WithLease)
         {
-            ends.MembersByEnd = ends.MembersByEnd.Remove(new(from, network, node.Value), _mark);
+            ends.MembersByEnd = ends.MembersByEnd.Remove(new(from, network, node.Number), _mark);
             ends.MembersByNetwork = ends.MembersByNetwork.Remove(new(network, from, node), _mark);
         }
 
         if (to >= ExpiryTables.WithLease) return;
         ends.NoneBefore = Math.Min(ends.NoneBefore, to);
-        ends.MembersByEnd = ends.MembersByEnd.Set(new(to, network, node.Value), default, _mark);
+        ends.MembersByEnd = ends.MembersByEnd.Set(new(to, network, node.Number), default, _mark);
         ends.MembersByNetwork = ends.MembersByNetwork.Set(new(network, to, node), default, _mark);
     }
 }

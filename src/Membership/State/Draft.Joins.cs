@@ -116,7 +116,7 @@ internal sealed partial class Draft
         Add(_hasher.HashJoinRequest(new(node, network), createdAt));
         joins.Requests = joins.Requests.Set(new(node, network), createdAt, _mark);
         joins.RequestsByNetwork = joins.RequestsByNetwork.Set(new(network, node), createdAt, _mark);
-        joins.RequestsByAge = joins.RequestsByAge.Set(new(createdAt, network, node.Value), default, _mark);
+        joins.RequestsByAge = joins.RequestsByAge.Set(new(createdAt, network, node.Number), default, _mark);
     }
 
     public void RemoveJoinRequest(NetworkId network, NodeId node, long createdAt)
@@ -125,6 +125,6 @@ internal sealed partial class Draft
         Subtract(_hasher.HashJoinRequest(new(node, network), createdAt));
         joins.Requests = joins.Requests.Remove(new(node, network), _mark);
         joins.RequestsByNetwork = joins.RequestsByNetwork.Remove(new(network, node), _mark);
-        joins.RequestsByAge = joins.RequestsByAge.Remove(new(createdAt, network, node.Value), _mark);
+        joins.RequestsByAge = joins.RequestsByAge.Remove(new(createdAt, network, node.Number), _mark);
     }
 }

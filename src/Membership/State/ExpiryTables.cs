@@ -100,13 +100,13 @@ internal struct ExpiryTables
             {
                 var time = Math.Min(ofNode, OwnEndOf(network, node));
                 if (time == WithLease) CountLeased(network, 1, mark);
-                else byEnd.Add(new(new(time, network, node.Value), default));
+                else byEnd.Add(new(new(time, network, node.Number), default));
             }
         }
 
         foreach (var ((node, network), own) in Members)
         {
-            if (EndOf(node) == Never) byEnd.Add(new(new(own.Time, network, node.Value), default));
+            if (EndOf(node) == Never) byEnd.Add(new(new(own.Time, network, node.Number), default));
         }
 
         var byNetwork = new NodeEntries<NetworkTimeKey, Present>.Entry[byEnd.Count];
@@ -216,9 +216,12 @@ internal readonly record struct StoredNodeExpiry(long Fixed, uint LifetimeS, lon
     /// <summary>The lifetime that an admin has set; 0 for none. The node cannot choose a longer one. Used since state version 9.</summary>
     public uint LifetimeMaxS { get; init; }
 
+    /// <summary>The cluster time of the last renewal; 0 when none is recorded. Unlike <see cref="Renewed"/>, no outage or edit moves it.</summary>
+    public long RenewedAt { get; init; }
+
     public long Earlier => Math.Min(Fixed, Renewed);
 
     public long IndexedAs(bool isDeferred) => isDeferred ? Math.Min(Fixed, ExpiryTables.WithLease) : Earlier;
 
-    public TimeKey KeyOf(NodeId node) => new(Earlier, default, node.Value);
+    public TimeKey KeyOf(NodeId node) => new(Earlier, default, node.Number);
 }

@@ -16,7 +16,7 @@ internal readonly record struct TextKey(string Text) : IComparable<TextKey>
 /// <summary>Orders members by network, then by node.</summary>
 internal readonly record struct MemberKey(NetworkId Network, NodeId Node) : IComparable<MemberKey>
 {
-    private ulong Packed => (ulong)Network.Value << 32 | Node.Value;
+    private ulong Packed => (ulong)Network.Value << 32 | Node.Number;
 
     public int CompareTo(MemberKey other) => Packed.CompareTo(other.Packed);
 }
@@ -40,7 +40,7 @@ internal readonly record struct NodeNetworkKey : IComparable<NodeNetworkKey>
     // Contains both ids, so that a search compares only one number.
     private readonly long _packed;
 
-    public NodeNetworkKey(NodeId node, NetworkId network) => _packed = (long)node.Value << 16 | network.Value;
+    public NodeNetworkKey(NodeId node, NetworkId network) => _packed = (long)node.Number << 16 | network.Value;
 
     public NodeId Node => new((uint)(_packed >> 16));
 
@@ -139,7 +139,7 @@ internal readonly record struct PreAssignmentKey(int Network, string FoldedExter
 /// </summary>
 internal readonly record struct ExternalIdKey(uint Hash, NodeId Node) : IComparable<ExternalIdKey>
 {
-    private ulong Packed => (ulong)Hash << 32 | Node.Value;
+    private ulong Packed => (ulong)Hash << 32 | Node.Number;
 
     public static ExternalIdKey Of(string externalId, NodeId node) =>
         new((uint)XxHash3.HashToUInt64(MemoryMarshal.AsBytes(ExternalIdFolding.Fold(externalId).AsSpan())), node);
@@ -150,7 +150,7 @@ internal readonly record struct ExternalIdKey(uint Hash, NodeId Node) : ICompara
 /// <summary>Orders former keys by node, then by version.</summary>
 internal readonly record struct KeyVersionKey(NodeId Node, uint Version) : IComparable<KeyVersionKey>
 {
-    private ulong Packed => (ulong)Node.Value << 32 | Version;
+    private ulong Packed => (ulong)Node.Number << 32 | Version;
 
     public int CompareTo(KeyVersionKey other) => Packed.CompareTo(other.Packed);
 }
@@ -174,7 +174,7 @@ internal static class Ranges
         (new(network.Value, ""), new(network.Value + 1, ""));
 
     public static (NodeNetworkKey From, NodeNetworkKey To) OfNode(NodeId node) =>
-        (new(node, default), new(new(node.Value + 1), default));
+        (new(node, default), new(new(node.Number + 1), default));
 
     public static (InboxKey From, InboxKey To) Inbox(NodeId target, long since) =>
         (new(target, since, 0), new(target, long.MaxValue, ulong.MaxValue));

@@ -1,18 +1,14 @@
 namespace Membership.State;
 
-/// <summary>Derives from a stored lease how long its node has been silent. Time in which leases were paused does not count.</summary>
+/// <summary>Reports how long nodes have been silent.</summary>
 internal static class LeaseUse
 {
-    /// <summary>Returns the time of a node's last renewal in Unix ms, which is never after cluster time; null for a node without a lease.</summary>
-    public static long? RenewedAt(this MembershipState state, NodeId node)
-    {
-        if (!state.Tables.Ends.Nodes.TryGetValue(node, out var end) || end.LifetimeS == 0) return null;
-
-        // A query can see the state at a later time than that of its leases.
-        return (state.Tables.Ends.AreDates ? state.Tables.Ends.Now : state.Header.Time) - UsedMs(state, end);
-    }
+    /// <summary>Returns the time of a node's last renewal in Unix ms; null when none is recorded.</summary>
+    public static long? RenewedAt(this MembershipState state, NodeId node) =>
+        state.Tables.Ends.Nodes.TryGetValue(node, out var end) && end.RenewedAt > 0 ? end.RenewedAt : null;
 
     /// <summary>Counts the live leases, and those among them that are past half their lifetime. It reads every node that has an expiry.</summary>
+    /// <remarks>Time in which leases were paused does not count.</remarks>
     public static (int All, int Overdue) CountLeases(this MembershipState state)
     {
         var (all, overdue) = (0, 0);

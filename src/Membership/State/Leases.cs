@@ -48,14 +48,18 @@ internal static class Leases
     }
 
     /// <summary>Moves the leases that end after the given time. A negative number of ms makes them end earlier.</summary>
-    public static void Postpone(Draft state, long ms, long after)
+    /// <param name="state">The state.</param>
+    /// <param name="ms">The distance.</param>
+    /// <param name="after">Leases that end by this time stay.</param>
+    /// <param name="validUntil">Later renewal times are from a wrong clock, and are forgotten.</param>
+    public static void Postpone(Draft state, long ms, long after, long validUntil = long.MaxValue)
     {
         if (ms == 0 || state.IsPreview) return;
         List<KeyValuePair<NodeId, StoredNodeExpiry>> moved = [];
         foreach (var (node, end) in state.Tables.Ends.CopyNodes())
         {
             if (end.Renewed <= after) continue;
-            var later = end with { Renewed = ExpiryTables.Move(end.Renewed, ms) };
+            var later = end with { Renewed = ExpiryTables.Move(end.Renewed, ms), RenewedAt = end.RenewedAt <= validUntil ? end.RenewedAt : 0 };
             if (later != end) moved.Add(new(node, later));
         }
 

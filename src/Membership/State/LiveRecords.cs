@@ -40,6 +40,17 @@ internal static class LiveRecords
             ? Succession.Find(t, network)
             : default;
 
+    /// <summary>Returns true when the state records an owner: the registry, or a member that may have expired.</summary>
+    public static bool HasOwner(this in Tables t, Network network) => network.IsOwnedByRegistry || t.Owners.ContainsKey(network.Id);
+
+    /// <summary>Returns true when the registry owns a network, or will once the sweep has removed its expired owner.</summary>
+    public static bool IsOwnedByRegistry(this in Tables t, Network network)
+    {
+        if (network.IsOwnedByRegistry) return true;
+        if (t.Ends.StateVersion < StateVersions.RegistryOwner || !t.Owners.TryGetValue(network.Id, out var owner)) return false;
+        return t.Ends.IsExpired(network.Id, owner) && t.HeirOf(network.Id).IsNobody;
+    }
+
     /// <summary>Returns true when neither a join key nor the member that stands behind it has expired.</summary>
     public static bool IsLive(this in Tables t, NetworkId network, JoinKeyRow key, long now) =>
         key.End > now && !t.Ends.IsExpired(network, key.Creator) && !t.HaveTokensExpired(network, key.TokenSetter);

@@ -7,18 +7,30 @@ internal static partial class RecordFormat
 {
     public static void Write(ref FieldWriter w, NodeId node, in StoredNodeExpiry end)
     {
-        w.WriteArrayHeader(end.LifetimeMaxS == 0 ? 4 : 5);
+        var fields = end switch
+        {
+            { RenewedAt: not 0 } => 6,
+            { LifetimeMaxS: not 0 } => 5,
+            _ => 4,
+        };
+        w.WriteArrayHeader(fields);
         w.Write(node);
         WriteEnd(ref w, end.Fixed);
         w.Write(end.LifetimeS);
         WriteEnd(ref w, end.Renewed);
-        if (end.LifetimeMaxS != 0) w.Write(end.LifetimeMaxS);
+        if (fields > 4) w.Write(end.LifetimeMaxS);
+        if (fields > 5) w.Write(end.RenewedAt);
     }
 
     public static (NodeId Node, StoredNodeExpiry End) ReadNodeEnd(ref FieldReader r)
     {
-        var isImposed = r.ReadArrayHeaderOfOneMore(4);
-        return (r.ReadNodeId(), new(ReadEnd(ref r), r.ReadUInt32(), ReadEnd(ref r)) { LifetimeMaxS = isImposed ? r.ReadUInt32() : 0 });
+        var fields = r.ReadArrayHeader(6);
+        if (fields < 4) throw new FormatViolationException("wrong number of fields");
+        return (r.ReadNodeId(), new(ReadEnd(ref r), r.ReadUInt32(), ReadEnd(ref r))
+        {
+            LifetimeMaxS = fields > 4 ? r.ReadUInt32() : 0,
+            RenewedAt = fields > 5 ? r.ReadTime() : 0,
+        });
     }
 
     public static void Write(ref FieldWriter w, NodeNetworkKey key, in StoredMemberExpiry end)
@@ -147,7 +159,7 @@ internal static partial class RecordFormat
     }
 
     // The kind has the lowest three bits, so a setter without a node takes one byte.
-    private static void Write(ref FieldWriter w, Setter setter) => w.Write(((ulong)setter.Node.Value << 3) | (byte)setter.Kind);
+    private static void Write(ref FieldWriter w, Setter setter) => w.Write(((ulong)setter.Node.Number << 3) | (byte)setter.Kind);
 
     private static Setter ReadSetter(ref FieldReader r)
     {

@@ -101,7 +101,13 @@ internal static partial class RecordFormat
 
     public static void Write(ref FieldWriter w, Network n)
     {
-        var fields = !n.PeerRules.IsDefault ? 13 : n.ChangedAt != 0 ? 12 : 11;
+        var fields = n switch
+        {
+            { IsOwnedByRegistry: true } => 14,
+            { PeerRules.IsDefault: false } => 13,
+            { ChangedAt: not 0 } => 12,
+            _ => 11,
+        };
         w.WriteArrayHeader(fields);
         w.Write(n.Id);
         w.Write(n.Name);
@@ -117,11 +123,12 @@ internal static partial class RecordFormat
         FieldFormats.Write(ref w, n.Rules);
         if (fields > 11) w.Write(n.ChangedAt);
         if (fields > 12) PeerRecordFormat.Write(ref w, n.PeerRules);
+        if (fields > 13) w.Write(true);
     }
 
     public static Network ReadNetwork(ref FieldReader r)
     {
-        var fields = r.ReadArrayHeader(13) is >= 11 and var count ? count : throw new FormatViolationException("wrong number of fields");
+        var fields = r.ReadArrayHeader(14) is >= 11 and var count ? count : throw new FormatViolationException("wrong number of fields");
         return new Network
         {
             Id = r.ReadNetworkId(),
@@ -135,6 +142,7 @@ internal static partial class RecordFormat
             Rules = FieldFormats.ReadOptionalRuleSet(ref r),
             ChangedAt = fields > 11 ? r.ReadUInt64() : 0,
             PeerRules = fields > 12 ? PeerRecordFormat.ReadRules(ref r) : PeerRules.Everybody,
+            IsOwnedByRegistry = fields > 13 && r.ReadBoolean(),
         };
     }
 

@@ -42,7 +42,7 @@ internal struct ValueTables
 internal readonly record struct ValueKey(ulong Place, string Name) : IComparable<ValueKey>
 {
     public ValueKey(Scope scope, string name)
-        : this((ulong)(scope.Network?.Value ?? 0) << 32 | (scope.Node?.Value ?? 0), name)
+        : this((ulong)(scope.Network?.Value ?? 0) << 32 | (scope.Node?.Number ?? 0), name)
     {
     }
 

@@ -53,11 +53,11 @@ internal sealed class AnswerScenario(WireClient client, uint lastNode, int lastN
 
     private IEnumerable<string> Networks()
     {
-        yield return Admin("create_network", ("node_id", _owner.Id), ("name", "open"), ("enterprise", true));
+        yield return Admin("create_network", ("node_id", _owner.Id), ("name", "open"), ("join_rule", "open"), ("enterprise", true));
         yield return Admin(
             "create_network", ("node_id", _owner.Id), ("name", "closed"), ("join_rule", "token"), ("token", "t"), ("network_admin_token", "net"),
             ("rules", JsonDocument.Parse(Rules).RootElement), ("expr_policy", Policy(0)));
-        yield return Admin("create_network", ("node_id", _owner.Id), ("name", "closed"));
+        yield return Admin("create_network", ("node_id", _owner.Id), ("name", "closed"), ("join_rule", "open"));
         yield return client.Signed(_owner, "rename_network", ("network_id", _closed), ("name", "park"));
         yield return Admin("set_network_enterprise", ("network_id", _closed), ("enterprise", true));
         yield return client.Signed(_owner, "set_network_admin_token", ("network_id", _closed), ("network_admin_token", "new"));
@@ -77,7 +77,7 @@ internal sealed class AnswerScenario(WireClient client, uint lastNode, int lastN
     // A node that may not see a network is not told that the network exists, but it may be allowed to see it a moment later.
     private IEnumerable<string> Refusals()
     {
-        yield return Admin("create_network", ("node_id", _owner.Id), ("name", "short"));
+        yield return Admin("create_network", ("node_id", _owner.Id), ("name", "short"), ("join_rule", "open"));
         yield return Tag(_stranger, _open + 2);
         yield return client.Signed(_owner, "delete_network", ("network_id", _open + 2));
         yield return Tag(_stranger, _open + 2);

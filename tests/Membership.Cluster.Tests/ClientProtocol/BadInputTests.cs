@@ -24,7 +24,8 @@ public sealed class BadInputTests(ITestOutputHelper output)
         using var others = await group.ConnectAsync(replica);
         using var client = await group.ConnectAsync(replica);
         var owner = await others.RegisterAsync();
-        var net = (await client.AskAsync(Admin("create_network", ("node_id", owner.Id), ("name", "ops"), ("enterprise", true)))).GetProperty("network_id").GetInt32();
+        var create = Admin("create_network", ("node_id", owner.Id), ("name", "ops"), ("join_rule", "open"), ("enterprise", true));
+        var net = (await client.AskAsync(create)).GetProperty("network_id").GetInt32();
 
         // Much larger than the usual limit of an entry, so this request gets its own entry.
         var roles = Enumerable.Range(0, 10_000).Select(i => new { external_id = $"{i:D8}{new string('x', 240)}", role = "member" }).ToArray();

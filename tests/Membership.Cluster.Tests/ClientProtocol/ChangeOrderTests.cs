@@ -19,7 +19,7 @@ public sealed class ChangeOrderTests(ITestOutputHelper output)
         await using var admin = group.ClientOf(await (isAtFollower ? group.Replicas.FollowerAsync() : group.Replicas.LeaderAsync()));
         using var key = WireNode.NewKey();
         var owner = (await admin.RegisterNodeAsync(key.PublicKey)).Require().Node;
-        var network = (await admin.CreateNetworkAsync(new() { Creator = owner, Name = "ops" })).Require().Network;
+        var network = (await admin.CreateNetworkAsync(new() { Creator = owner, Name = "ops", JoinRule = JoinRule.Open })).Require().Network;
         var client = isSigned ? admin.As(ClientIdentity.Node(owner, key)) : admin;
 
         // A change of the token runs alone, and the others run together.

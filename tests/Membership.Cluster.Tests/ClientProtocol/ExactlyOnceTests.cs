@@ -12,8 +12,8 @@ namespace Membership.Cluster.Tests.ClientProtocol;
 public sealed class ExactlyOnceTests(ITestOutputHelper output)
 {
     private static readonly string Registration = Sent("register_node", 1, ("public_key", WireNode.NewKey().PublicKey.ToString()));
-    private static readonly string Creation = Sent("create_network", 2, ("node_id", 1), ("name", "ops"));
-    private static readonly string Refused = Sent("create_network", 3, ("node_id", 1), ("name", "ops"), ("join_rule", "open"));
+    private static readonly string Creation = Sent("create_network", 2, ("node_id", 1), ("name", "ops"), ("join_rule", "open"));
+    private static readonly string Refused = Sent("create_network", 3, ("node_id", 1), ("name", "ops"), ("join_rule", "open"), ("enterprise", false));
 
     [Fact]
     public async Task A_repeated_request_gets_its_first_outcome_after_failures_and_restarts()

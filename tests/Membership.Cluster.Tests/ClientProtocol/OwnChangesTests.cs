@@ -23,7 +23,7 @@ public sealed class OwnChangesTests(ITestOutputHelper output)
             // Network ids are assigned in order, so the next one is known.
             (string, object?)[] events = [("network_id", round), ("from_revision", 1), ("max", 10), ("wait_ms", 0)];
             await client.SendAsync(
-                Admin("create_network", ("node_id", owner.Id), ("name", $"n{round}")),
+                Admin("create_network", ("node_id", owner.Id), ("name", $"n{round}"), ("join_rule", "open")),
                 client.Signed(owner, "watch", events),
                 client.Signed(owner, "set_task_exec", ("node_id", owner.Id), ("enabled", round % 2 == 0)),
                 """{"type":"status"}""",

@@ -153,7 +153,7 @@ public sealed class PipelineTests(ITestOutputHelper output)
     private static async Task<(WireNode Owner, int Network)> NetworkAsync(WireClient client)
     {
         var owner = await client.RegisterAsync();
-        var created = await client.AskAsync(Admin("create_network", ("node_id", owner.Id), ("name", $"of-{owner.Id}")));
+        var created = await client.AskAsync(Admin("create_network", ("node_id", owner.Id), ("name", $"of-{owner.Id}"), ("join_rule", "open")));
         return (owner, created.GetProperty("network_id").GetInt32());
     }
 

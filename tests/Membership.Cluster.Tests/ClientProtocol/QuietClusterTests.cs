@@ -17,7 +17,7 @@ public sealed class QuietClusterTests(ITestOutputHelper output)
         var owner = (await leader.RegisterAsync()).Results.Node;
         Assert.Equal(1, (await follower.ReadAsync().WaitAsync(Wait.Limit)).NodeCount);
 
-        var network = (await admin.CreateNetworkAsync(new() { Creator = owner, Name = "ops" })).Require().Network;
+        var network = (await admin.CreateNetworkAsync(new() { Creator = owner, Name = "ops", JoinRule = JoinRule.Open })).Require().Network;
         using var key = WireNode.NewKey();
         var node = (await admin.RegisterNodeAsync(key.PublicKey)).Require().Node;
         (await admin.As(ClientIdentity.Node(node, key)).JoinNetworkAsync(node, network)).Require();

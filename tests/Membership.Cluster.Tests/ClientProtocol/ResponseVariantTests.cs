@@ -71,7 +71,6 @@ public sealed class ResponseVariantTests(ITestOutputHelper output)
     private async Task NodeQueriesAsync(WireNode alice)
     {
         var seen = $""" "node_id":1,"public_key":"{alice.PublicKey}","key_version":2,"task_exec":true,"registered_at":"*","networks":[] """;
-        await AskAsync("get_node", seen, Request("get_node", ("node_id", 1)).ToJsonString());
         await SignedAsync(alice, "get_node", $"""{seen},"external_id":"Alice@x" """, ("node_id", 1));
         await SignedAsync(alice, "poll_invites", """ "invites":[] """, ("node_id", 1));
         await AdminAsync(
@@ -83,7 +82,8 @@ public sealed class ResponseVariantTests(ITestOutputHelper output)
     private async Task<int> NetworkAsync(WireNode alice)
     {
         await AdminAsync(
-            "create_network", """ "network_id":1,"name":"plain","join_rule":"open","enterprise":false """, ("node_id", alice.Id), ("name", "plain"));
+            "create_network", """ "network_id":1,"name":"plain","join_rule":"open","enterprise":false """,
+            ("node_id", alice.Id), ("name", "plain"), ("join_rule", "open"));
         await AdminAsync(
             "create_network", """ "network_id":2,"name":"garden","join_rule":"token","enterprise":true,"managed":true """,
             ("node_id", alice.Id), ("name", "garden"), ("join_rule", "token"), ("token", "t"), ("network_admin_token", "net"), ("enterprise", true),
@@ -227,7 +227,8 @@ public sealed class ResponseVariantTests(ITestOutputHelper output)
         await SignedAsync(alice, "revoke_join_key", $""" "network_id":1,"key_id":{id} """, ("network_id", 1), ("key_id", id));
 
         await AdminAsync(
-            "create_join_key", """ "network_id":1,"key_id":"*","key":"*","uses":0,"member_lifetime_s":0,"tags":[],"enrols":true """, ("network_id", 1), ("enrols", true));
+            "create_join_key", """ "network_id":1,"key_id":"*","key":"*","uses":0,"member_lifetime_s":0,"tags":[],"enrols":true """,
+            ("network_id", 1), ("enrols", true), ("uses", 0), ("expires_in_s", 0));
         await SignedAsync(
             carol with { Id = 0 }, "enrol_node", """ "node_id":3,"network_id":1,"address":"1:0001.0000.0003","role":"member","existing":true """,
             ("public_key", carol.PublicKey), ("key", _last.GetProperty("key").GetString()));

@@ -48,7 +48,7 @@ public sealed class SameAnswersTests(ITestOutputHelper output)
         using var here = await group.ConnectAsync(follower);
         var (owner, member) = (await there.RegisterAsync(), await there.RegisterAsync());
         var policy = JsonDocument.Parse("""{"version":1,"rules":[1]}""").RootElement;
-        await there.AskAsync(WireClient.Admin("create_network", ("node_id", owner.Id), ("name", "ops"), ("expr_policy", policy)));
+        await there.AskAsync(WireClient.Admin("create_network", ("node_id", owner.Id), ("name", "ops"), ("join_rule", "open"), ("expr_policy", policy)));
         await group.Replicas.AgreeAsync(leader.Status.Revision);
 
         // The follower still reaches the leader over the peer channel, but applies nothing.

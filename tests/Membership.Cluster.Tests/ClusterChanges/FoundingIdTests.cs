@@ -93,7 +93,7 @@ public sealed class FoundingIdTests(ITestOutputHelper output)
         group.Wipe("r1");
         var second = await group.StartAsync("r1");
         await second.AddReaderAsync(address);
-        while (second.Status.AppliedIndex < copied + 5) await second.RegisterAsync();
+        while (second.Status.AppliedIndex < copied + 5) _ = await second.RegisterAsync();
 
         var fault = await (await group.StartAsync("far")).Fault.WaitAsync(Wait.Limit);
 

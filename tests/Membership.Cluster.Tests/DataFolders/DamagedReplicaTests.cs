@@ -181,7 +181,7 @@ public sealed class DamagedReplicaTests(ITestOutputHelper output) : IDisposable
     private static async Task TakeSnapshotsAsync(MembershipReplica replica)
     {
         Assert.True((await replica.RegisterAsync()).IsOk);
-        Assert.True((await replica.ProposeAsync(new CreateNetwork { Creator = new(1), Name = "large" }, Actor.Admin())).IsOk);
+        Assert.True((await replica.ProposeAsync(new CreateNetwork { Creator = new(1), Name = "large", JoinRule = JoinRule.Open }, Actor.Admin())).IsOk);
         for (var i = 0; i < 3; i++) await TakeSnapshotAsync(replica);
     }
 

@@ -38,7 +38,7 @@ public sealed class DataFolderTests(ITestOutputHelper output)
     public async Task A_folder_without_a_secret_takes_one_and_keeps_it()
     {
         await using var group = new ReplicaGroup(output, 1);
-        await (await group.StartAsync("r1")).RegisterAsync();
+        _ = await (await group.StartAsync("r1")).RegisterAsync();
         await group.StopAsync("r1");
         group.Configure = options => options.SecretId = "first";
         Assert.Equal(1, (await (await group.StartAsync("r1")).ReadAsync()).NodeCount);

@@ -81,7 +81,7 @@ public sealed class FullDiskTests(ITestOutputHelper output)
         var acknowledged = 0;
         while (!replica.Fault.IsCompleted)
         {
-            await replica.ProposeAsync(Registrations.Ballast(LargeBytes), Actor.Admin());
+            _ = await replica.ProposeAsync(Registrations.Ballast(LargeBytes), Actor.Admin());
             if ((await replica.RegisterAsync()).IsOk) acknowledged++;
         }
 

@@ -62,7 +62,8 @@ public sealed class OfflineReplicaTests(ITestOutputHelper output)
         var (owner, network, second) = ((await running.RegisterAsync()).Results.Node, new NetworkId(1), TimeSpan.FromSeconds(1));
         var key = new CreateJoinKey(network, 1, new(default, new(new byte[TokenMac.Length]))) { Expiry = second };
         var made = await running.ProposeAsync(
-            new RunTransaction([new CreateNetwork { Creator = owner, Name = "ops" }, key, new SetMemberExpiry(network, owner, second)]), Actor.Admin());
+            new RunTransaction([new CreateNetwork { Creator =
+                owner, Name = "ops", JoinRule = JoinRule.Open }, key, new SetMemberExpiry(network, owner, second)]), Actor.Admin());
         await Wait.UntilAsync(() => running.Status.Revision == made.Revision + 2, "the sweeps of the key and of the member");
         await group.StopAsync("r1");
 

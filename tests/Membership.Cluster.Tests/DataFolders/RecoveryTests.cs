@@ -36,7 +36,7 @@ public sealed class RecoveryTests(ITestOutputHelper output)
         Assert.Equal(group.Addresses, survivor.Voters.OrderBy(voter => voter.Id));
         Assert.Equal([group.AddressOf("r1")], founded.Cluster.Replicas);
         var skipped = survivor.Replay.State.WithSkippedIds(RestoreOptions.UsuallySkippedNodeIds, RestoreOptions.UsuallySkippedNetworkIds);
-        Assert.Equal(skipped.WithClusterId("new").Digest, founded.State.Digest);
+        Assert.Equal(skipped.WithSkippedRevisions().WithClusterId("new").Digest, founded.State.Digest);
         Assert.All(Former, name => Assert.True(Path.Exists(Path.Combine(founded.Aside!, name)), name));
 
         var refused = await Assert.ThrowsAsync<DataFolderException>(() => group.StartAsync("r1", bootstrap: false));
@@ -56,7 +56,7 @@ public sealed class RecoveryTests(ITestOutputHelper output)
         }
 
         Assert.True((await group["r3"].RegisterAsync()).IsOk);
-        await group.AgreeAsync(51);
+        await group.AgreeAsync(1_000_000_000_001);
         Assert.All(group.Running, replica => Assert.Equal(51, replica.State.NodeCount));
         Assert.All(group.Running, replica => Assert.Equal("new", replica.State.ClusterId));
     }
@@ -85,7 +85,7 @@ public sealed class RecoveryTests(ITestOutputHelper output)
         await Task.WhenAll(group.Addresses.Skip(2).Select(replica => group.StartAsync(replica.Id, bootstrap: false)));
         Assert.True((await (await group.LeaderAsync()).RegisterAsync()).IsOk);
         await Task.WhenAll(group.Addresses.Take(2).Select(replica => group.StartAsync(replica.Id, bootstrap: false)));
-        await group.AgreeAsync(11);
+        await group.AgreeAsync(1_000_000_000_001);
         Assert.All(group.Running, replica => Assert.Equal(11, replica.State.NodeCount));
     }
 

@@ -49,7 +49,8 @@ public sealed class RunningDamageTests(ITestOutputHelper output)
         await group.StopAsync(away);
         var leader = await group.LeaderAsync();
         var (owner, id) = ((await leader.RegisterAsync()).Results.Node, leader.Status.ReplicaId);
-        var network = (await leader.ProposeAsync(new CreateNetwork { Creator = owner, Name = "ops", Enterprise = true }, Actor.Admin())).Results.Network;
+        var network = (await leader.ProposeAsync(
+            new CreateNetwork { Creator = owner, Name = "ops", Enterprise = true, JoinRule = JoinRule.Open }, Actor.Admin())).Results.Network;
 
         // Full files leave the memory at a collection.
         PreAssignment[] roles = [.. Enumerable.Range(0, 1_000).Select(i => new PreAssignment($"{i:D200}", Role.Member))];

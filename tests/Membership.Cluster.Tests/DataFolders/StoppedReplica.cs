@@ -45,7 +45,7 @@ internal sealed class StoppedReplica : IDisposable
         for (var i = 0; i < Math.Max(1, snapshots); i++)
         {
             var before = replica.Status.SnapshotIndex;
-            do await Task.WhenAll(Enumerable.Range(0, atOnce).Select(_ => Task.Run(replica.RegisterAsync)));
+            do _ = await Task.WhenAll(Enumerable.Range(0, atOnce).Select(_ => Task.Run(replica.RegisterAsync)));
             while (snapshots > 0 && replica.Status.SnapshotIndex == before);
         }
 
@@ -60,7 +60,7 @@ internal sealed class StoppedReplica : IDisposable
         {
             for (var i = 0; i < Single; i++)
             {
-                await replica.RegisterAsync();
+                _ = await replica.RegisterAsync();
                 stopped.Seen[replica.State.Revision] = replica.State.Digest;
             }
         }

@@ -161,7 +161,7 @@ public sealed class MetricsTests(ITestOutputHelper output)
         await replica.ChangeAsync(new TransferOwnership(network, first), by: owner);
         await replica.ChangeAsync(new KickMember(network, second), by: first);
         await replica.ChangeAsync(new SetNetworkPolicy { Network = network, Description = "counted" });
-        var taken = new CreateNetwork { Creator = owner, Name = "counted", Enterprise = true };
+        var taken = new CreateNetwork { Creator = owner, Name = "counted", Enterprise = true, JoinRule = JoinRule.Open };
         Assert.Equal(Code.NameTaken, (await replica.ProposeAsync(taken, Actor.Admin())).Code);
         var twice = Registrations.New(client: 7, sequence: 1);
         Assert.True((await replica.ProposeAsync(twice)).IsOk);

@@ -30,7 +30,7 @@ public sealed class RegistryHostTests(ITestOutputHelper output)
         {
             var node = await client.RegisterAsync();
             Assert.Equal("create_network_ok", (await client.AskAsync(
-                WireClient.Admin("create_network", ("node_id", node.Id), ("name", "hosted")))).GetProperty("type").GetString());
+                WireClient.Admin("create_network", ("node_id", node.Id), ("name", "hosted"), ("join_rule", "open")))).GetProperty("type").GetString());
         }
 
         Assert.Equal(32, host.Services.GetRequiredService<IOptions<MembershipReplicaOptions>>().Value.SecretId!.Length);

@@ -87,7 +87,7 @@ public sealed class TraceTests(ITestOutputHelper output)
         using var client = await served.ConnectAsync(await served.Replicas.LeaderAsync());
         var names = Enumerable.Range(0, 20).Select(i => $"net-{i}").ToArray();
         var node = await RegisterAsync(served);
-        await client.SendAsync(names.Select(name => WireClient.Admin("create_network", ("name", name), ("node_id", node))));
+        await client.SendAsync(names.Select(name => WireClient.Admin("create_network", ("name", name), ("join_rule", "open"), ("node_id", node))));
         foreach (var _ in names) Assert.Equal("create_network_ok", (await client.ReceiveAsync()).GetProperty("type").GetString());
         await Wait.UntilAsync(() => Creates(traced).Length == 20, "all requests to end");
         Assert.All(Creates(traced), request => Assert.Single(traced.Of(request.TraceId), activity => activity.OperationName == "membership.propose"));
@@ -104,7 +104,8 @@ public sealed class TraceTests(ITestOutputHelper output)
         var node = (await admin.RegisterNodeAsync(key.PublicKey)).Require().Node;
         using var traced = new ActivityRecorder();
         using var caller = new Activity("caller").Start();
-        await (signs ? admin.As(ClientIdentity.Node(node, key)) : admin).CreateNetworkAsync(new() { Creator = node, Name = "traced" });
+        _ = await (signs ? admin.As(ClientIdentity.Node(node, key)) : admin).CreateNetworkAsync(
+            new() { Creator = node, Name = "traced", JoinRule = JoinRule.Open });
 
         var call = Assert.Single(traced.Of(caller.TraceId), activity => activity.OperationName == "membership.client");
         Assert.Equal((caller.SpanId, ActivityKind.Client), (call.ParentSpanId, call.Kind));
@@ -145,7 +146,7 @@ public sealed class TraceTests(ITestOutputHelper output)
         var node = await RegisterAsync(served);
         await replica.ReadAsync();
         using var client = await served.ConnectAsync(replica);
-        await client.SendAsync(WireClient.Admin("create_network", ("name", "traced"), ("node_id", node)));
+        await client.SendAsync(WireClient.Admin("create_network", ("name", "traced"), ("join_rule", "open"), ("node_id", node)));
         Assert.Equal("create_network_ok", (await client.ReceiveAsync()).GetProperty("type").GetString());
         await Wait.UntilAsync(() => Creates(traced).Length == 1, "the request to end");
         var trace = Creates(traced)[0].TraceId;

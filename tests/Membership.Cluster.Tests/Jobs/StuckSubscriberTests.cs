@@ -29,7 +29,7 @@ public sealed class StuckSubscriberTests(ITestOutputHelper output)
         {
             var first = (await leader.RegisterAsync()).Revision;
             await entered.Task.WaitAsync(Wait.Limit);
-            await leader.RegisterAsync();
+            _ = await leader.RegisterAsync();
             var backlog = (long)((await leader.RegisterAsync()).Revision - first + 1);
             Assert.Equal(HealthStatus.Healthy, (await group.HealthOfAsync(id)).Status);
 

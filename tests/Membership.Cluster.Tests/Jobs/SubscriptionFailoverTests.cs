@@ -102,7 +102,7 @@ public sealed class SubscriptionFailoverTests(ITestOutputHelper output)
             var owner = (await SendAsync(Registrations.New())).Results.Node;
             var created = await SendAsync(new RunTransaction(
             [
-                new(new CreateNetwork { Creator = owner, Name = $"n{writer}-{round}", Enterprise = true }),
+                new(new CreateNetwork { Creator = owner, Name = $"n{writer}-{round}", Enterprise = true, JoinRule = JoinRule.Open }),
                 new(Registrations.New()),
                 new(new JoinNetwork(TransactionStep.NodeOf(1), TransactionStep.NewNetwork)) { NetworkFrom = 0 },
                 new(new SetValue(TransactionStep.NodeOf(1), "seat", "7")),

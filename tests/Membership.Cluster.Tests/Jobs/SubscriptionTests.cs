@@ -26,7 +26,7 @@ public sealed class SubscriptionTests(ITestOutputHelper output)
             attempts.Enqueue(delivery.Id);
             return attempts.Count <= 2 ? throw new IOException("The receiver is down.") : mended.Task.WaitAsync(cancel);
         };
-        await leader.RegisterAsync();
+        _ = await leader.RegisterAsync();
         var last = (await leader.RegisterAsync()).Revision;
 
         await Wait.UntilAsync(() => attempts.Count == 3, "the third attempt");
@@ -56,7 +56,7 @@ public sealed class SubscriptionTests(ITestOutputHelper output)
         };
         var first = (await leader.RegisterAsync()).Revision;
         await entered.Task.WaitAsync(Wait.Limit);
-        await Task.WhenAll(Enumerable.Range(0, 50).Select(_ => leader.RegisterAsync()));
+        _ = await Task.WhenAll(Enumerable.Range(0, 50).Select(_ => leader.RegisterAsync()));
 
         released.SetResult();
         var gap = await Wait.ForAsync(() => group.Receiver.Gaps is [var one, ..] ? one : null, "the gap");

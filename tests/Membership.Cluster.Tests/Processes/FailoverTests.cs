@@ -22,7 +22,7 @@ public sealed class FailoverTests
         foreach (var other in cluster.Ids.Where(id => id != killed))
         {
             for (var snapshots = new HashSet<string>(); snapshots.Count < 4; snapshots.UnionWith(SnapshotsOf(cluster, other)))
-                await cluster.Client.SendAsync(cluster.Client.Make(Actor.Admin(), new SetExprPolicy(new(9), new byte[30_000])));
+                _ = await cluster.Client.SendAsync(cluster.Client.Make(Actor.Admin(), new SetExprPolicy(new(9), new byte[30_000])));
         }
 
         cluster.Restart(killed);

@@ -25,7 +25,8 @@ public sealed class KeyRaceTests
         // The leader dies before the first request, amid the requests, and after the first answer.
         foreach (var killAfter in new[] { 0, Racers / 2, Racers })
         {
-            var network = (await admin.CreateNetworkAsync(new() { Creator = nodes[0].Node, Name = $"race-{killAfter}" })).Require().Network;
+            var network = (await admin.CreateNetworkAsync(
+                new() { Creator = nodes[0].Node, Name = $"race-{killAfter}", JoinRule = JoinRule.Open })).Require().Network;
             var key = (await Wait.ForAsync(() => admin.CreateJoinKeyAsync(network, new() { Uses = 1 }), made => made.Code == Code.Ok, "a key")).Require().Key;
             var leader = await cluster.LeaderAsync();
 

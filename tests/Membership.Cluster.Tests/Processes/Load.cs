@@ -37,7 +37,7 @@ internal sealed class Load : IAsyncDisposable
         var ids = new RequestIds();
         var owner = await cluster.Client.SendAsync(ids.Make(Actor.Admin(), new RegisterNode(Registrations.NewKey())));
         var network = await cluster.Client.SendAsync(
-            ids.Make(Actor.Admin(), new CreateNetwork { Creator = owner.Results.Node, Name = "load" }));
+            ids.Make(Actor.Admin(), new CreateNetwork { Creator = owner.Results.Node, Name = "load", JoinRule = JoinRule.Open }));
         var load = new Load(cluster, network.Results.Network);
         for (var i = 0; i < workers; i++) load._workers.Add(load.WorkAsync());
         return load;

@@ -28,8 +28,9 @@ public sealed class SampleTelemetryTests
         using (var client = await WireClient.ConnectAsync(cluster.PortsOf("a").Wire, "scraped"))
         {
             var node = await client.RegisterAsync();
-            Assert.Equal("create_network_ok", TypeOf(await client.AskAsync(WireClient.Admin("create_network", ("node_id", node.Id), ("name", "scraped")))));
-            Assert.Equal("error", TypeOf(await client.AskAsync(WireClient.Admin("create_network", ("node_id", node.Id), ("name", "scraped")))));
+            (string, object?)[] network = [("node_id", node.Id), ("name", "scraped"), ("join_rule", "open")];
+            Assert.Equal("create_network_ok", TypeOf(await client.AskAsync(WireClient.Admin("create_network", network))));
+            Assert.Equal("error", TypeOf(await client.AskAsync(WireClient.Admin("create_network", network))));
         }
 
         var figures = await http.GetStringAsync("/metrics");

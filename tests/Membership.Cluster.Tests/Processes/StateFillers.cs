@@ -37,7 +37,7 @@ internal static class StateFillers
         [RecordKind.JoinRequest] = InSteps(Networks(290, id => Others(id).Where(node => node.Value % 3 == id.Value % 3).Select(node => new RequestJoin(node, id)))),
         [RecordKind.JoinKey] = InSteps(Networks(1_000, id => Count(1_000).Select(i => new CreateJoinKey(id, i, Verifier) { Expiry = Day, Tags = ["guest"] }))),
         [RecordKind.Removal] = InSteps(Networks(100, id => Count(9_000).SelectMany(i => EnrolAndRemove(id, Nodes + ((id.Value - 1u) * 9_000) + i))
-            .Prepend(new CreateJoinKey(id, 1, Verifier) { Enrols = true }))),
+            .Prepend(new CreateJoinKey(id, 1, Verifier) { Enrols = true, Uses = 0 }))),
         [RecordKind.ValueDeclaration] = InSteps(Count(10_000).Select(i => new DeclareValue(new(LongName(i)) { Quiet = true }))),
         [RecordKind.Value] = InSteps(Count(int.MaxValue).Select(i => new SetValue(Scope.Cluster, $"value-{i}", "content"))),
         [RecordKind.ValueEvent] = InSteps(Count(70_000).Select(i => new SetValue(Scope.Cluster, LongName(0), $"{i}"))),

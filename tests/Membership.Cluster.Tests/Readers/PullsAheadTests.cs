@@ -37,7 +37,7 @@ public sealed class PullsAheadTests(ITestOutputHelper output)
         Assert.Equal(PullVerdict.Unavailable, (await peer.PullAsync(Ahead)).Verdict);
 
         var last = group["r1"].Engine.Log.ReadLastEntry();
-        await group["r1"].ProposeAsync(Registrations.Ballast(10_000), Actor.Admin());
+        _ = await group["r1"].ProposeAsync(Registrations.Ballast(10_000), Actor.Admin());
         var answer = await peer.PullAsync(First with { Index = last.Index, Term = last.Term });
         while (answer.End is not null) answer = await peer.PullAsync(Ahead);
 
@@ -78,7 +78,7 @@ public sealed class PullsAheadTests(ITestOutputHelper output)
         var reader = await group.AddReaderAsync("far");
 
         await ChangeWhileReaderAdvancesAsync();
-        await group["r1"].ProposeAsync(Registrations.Ballast(400_000), Actor.Admin());
+        _ = await group["r1"].ProposeAsync(Registrations.Ballast(400_000), Actor.Admin());
         await ChangeWhileReaderAdvancesAsync();
         await group.StopAsync("r1");
         await group.StartAsync("r1");

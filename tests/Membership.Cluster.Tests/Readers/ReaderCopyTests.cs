@@ -20,7 +20,7 @@ public sealed class ReaderCopyTests(ITestOutputHelper output)
         await leader.AddReaderAsync(near);
         await leader.AddReaderAsync(far);
         Assert.True((await leader.RegisterAsync()).IsOk);
-        while (leader.Engine.Log.Find(1) is not null) await leader.ProposeAsync(Registrations.Ballast(70_000), Actor.Admin());
+        while (leader.Engine.Log.Find(1) is not null) _ = await leader.ProposeAsync(Registrations.Ballast(70_000), Actor.Admin());
 
         // The voter finds the list of readers in its snapshot.
         await group.StopAsync("r1");
@@ -51,7 +51,7 @@ public sealed class ReaderCopyTests(ITestOutputHelper output)
         await using var group = new ReplicaGroup(output, 1);
         await group.StartAllAsync();
         var reader = await group.AddReaderAsync("far");
-        await group["r1"].ProposeAsync(Registrations.Ballast(3 << 20), Actor.Admin());
+        _ = await group["r1"].ProposeAsync(Registrations.Ballast(3 << 20), Actor.Admin());
         await group.AgreeAsync((await group["r1"].RegisterAsync()).Revision);
         var large = Enumerable.Range(1, (int)reader.Status.LastIndex).Select(index => reader.Engine.Log.Find(index)!).MaxBy(entry => entry.Length)!;
         Assert.True(large.Length > 3 << 20);
@@ -108,7 +108,7 @@ public sealed class ReaderCopyTests(ITestOutputHelper output)
         await using var group = new ReplicaGroup(output, 1);
         await group.StartAllAsync();
         await group.AddReaderAsync("far");
-        for (var i = 0; i < 30; i++) await group["r1"].RegisterAsync();
+        for (var i = 0; i < 30; i++) _ = await group["r1"].RegisterAsync();
         await group.AgreeAsync(group["r1"].Status.Revision);
         await group.StopAllAsync();
         group.Wipe("r1");

@@ -14,7 +14,7 @@ public sealed class ForwardedCommitTests(ITestOutputHelper output)
         var (leader, follower) = (await group.LeaderAsync(), await group.FollowerAsync());
         var owner = (await leader.RegisterAsync()).Results.Node;
         group.Links.Delay(TimeSpan.FromMilliseconds(200), Traffic.Raft, to: follower.Status.ReplicaId);
-        var created = await follower.ProposeAsync(new CreateNetwork { Creator = owner, Name = "lab" }, Actor.Admin());
+        var created = await follower.ProposeAsync(new CreateNetwork { Creator = owner, Name = "lab", JoinRule = JoinRule.Open }, Actor.Admin());
         group.Links.Cut(follower.Status.ReplicaId, leader.Status.ReplicaId, Traffic.Peers);
 
         var version = await follower.ReadNetworkAsync(created.Results.Network, created.Revision, canGoElsewhere: true, CancellationToken.None);

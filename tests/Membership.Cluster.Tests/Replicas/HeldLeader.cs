@@ -16,7 +16,7 @@ internal sealed class HeldLeader : IAsyncDisposable
     private readonly MeterRecorder _measured = new(Cluster);
     private readonly ManualResetEventSlim _go = new();
     private readonly PeerClient _follower;
-    private Task _first = Task.CompletedTask;
+    private Task<Outcome> _first = null!;
 
     private HeldLeader(ReplicaGroup group)
     {
@@ -58,7 +58,7 @@ internal sealed class HeldLeader : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _go.Set();
-        await _first;
+        _ = await _first;
         await _follower.DisposeAsync();
         await _group.DisposeAsync();
         _measured.Dispose();

@@ -20,7 +20,7 @@ public sealed class IdempotencyKeyTests(ITestOutputHelper output)
         var changes = new Dictionary<string, Mutation>
         {
             ["single"] = Registrations.New(),
-            ["done"] = new RunTransaction([new(Registrations.New()), new(new CreateNetwork { Creator = new(1), Name = "red" })]),
+            ["done"] = new RunTransaction([new(Registrations.New()), new(new CreateNetwork { Creator = new(1), Name = "red", JoinRule = JoinRule.Open })]),
             ["step"] = new RunTransaction([new(Registrations.New()), new(new RemoveValue(new NodeId(9), "a"))]),
             ["condition"] = new RunTransaction([new(Registrations.New())]) { Conditions = [Condition.Exists(new NodeId(1)), Condition.Exists(new NodeId(9))] },
         };

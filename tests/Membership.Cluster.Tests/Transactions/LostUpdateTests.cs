@@ -43,7 +43,7 @@ public sealed class LostUpdateTests(ITestOutputHelper output)
     {
         var setUp = new Transaction();
         var nodes = Enumerable.Range(0, Members).Select(_ => setUp.RegisterNode(Registrations.NewKey())).ToArray();
-        var created = setUp.CreateNetwork(new() { Creator = nodes[0], Name = $"round-{round}" });
+        var created = setUp.CreateNetwork(new() { Creator = nodes[0], Name = $"round-{round}", JoinRule = JoinRule.Open });
         foreach (var node in nodes.Skip(1)) setUp.JoinNetwork(node, created);
         var result = (await clients[0].RunTransactionAsync(setUp)).Require();
         var (network, members) = (result.IdOf(created), nodes.Select(node => result.IdOf(node)).ToArray());

@@ -29,7 +29,7 @@ public sealed class TransactionTests(ITestOutputHelper output)
         await using var client = group.ClientOf(replica);
         var team = new Transaction();
         var (owner, member) = (team.RegisterNode(Registrations.NewKey()), team.RegisterNode(Registrations.NewKey()));
-        var red = team.CreateNetwork(new() { Creator = owner, Name = "red" });
+        var red = team.CreateNetwork(new() { Creator = owner, Name = "red", JoinRule = JoinRule.Open });
         team.JoinNetwork(member, red).SetValue(red.Member(member), "seat", "7");
 
         var tried = (await client.DryRunAsync(team)).Require();
@@ -61,8 +61,8 @@ public sealed class TransactionTests(ITestOutputHelper output)
         var (leader, follower) = (await group.LeaderAsync(), await group.FollowerAsync());
         RunTransaction[] transactions =
         [
-            new([new(Registrations.New()), new(new CreateNetwork { Creator = TransactionStep.NodeOf(0), Name = "red" })]),
-            new([new(Registrations.New()), new(new CreateNetwork { Creator = new(1), Name = "red" })]),
+            new([new(Registrations.New()), new(new CreateNetwork { Creator = TransactionStep.NodeOf(0), Name = "red", JoinRule = JoinRule.Open })]),
+            new([new(Registrations.New()), new(new CreateNetwork { Creator = new(1), Name = "red", JoinRule = JoinRule.Open })]),
             new([new(Registrations.New()), new(new RegisterNode(default))]),
             SetAll("x") with { Conditions = [Condition.LeaderTerm(leader.Status.Term), Condition.Absent(new NodeId(1))] },
             SetAll("x") with { Conditions = [Condition.LeaderTerm(leader.Status.Term)] },

@@ -31,7 +31,7 @@ internal static class Changes
             await replica.ChangeAsync(new InviteToNetwork(network, owner, member));
             await replica.ChangeAsync(new RespondInvite(member, network, true), by: member);
             await replica.ChangeAsync(new InviteToNetwork(network, owner, guest));
-            await replica.ProposeAsync(new DeleteNetwork(new(60_000)), Actor.Admin());
+            _ = await replica.ProposeAsync(new DeleteNetwork(new(60_000)), Actor.Admin());
             last = (await replica.ChangeAsync(new DeregisterNode(owner))).Revision;
             if (round % 3 == 2) last = (await replica.ChangeAsync(new DeleteNetwork(network))).Revision;
         }

@@ -105,7 +105,7 @@ internal sealed class WatchedState
                 Assert.True(_members.Remove((x.Network, x.Target)));
                 break;
             case OwnerChanged x:
-                _members[(x.Network, x.NewOwner)] = Role.Owner;
+                if (!x.NewOwner.IsNobody) _members[(x.Network, x.NewOwner)] = Role.Owner;
                 break;
             case InviteCreated x:
                 Assert.True(_invites.Add((x.Network, x.Target)));

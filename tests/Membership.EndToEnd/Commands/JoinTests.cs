@@ -1,4 +1,5 @@
 using Membership.Cli.Errors;
+using Membership.Client;
 using Membership.EndToEnd.Infrastructure;
 using Xunit;
 
@@ -43,7 +44,7 @@ public sealed class JoinTests(RunningCluster cluster)
         var ((network, owner), file) = (await cluster.CreateAsync(JoinRule.Invite), cluster.NewPath());
         (await Tool.RunAsync("node", "keygen", file)).Succeeded();
         (await cluster.RunAsync(owner, $"join-key create {network} --enrols")).Failed(ExitCode.Refused, "admin_required");
-        var created = await cluster.RunAsync($"join-key create {network} --enrols --node-lifetime 1d --uses 1");
+        var created = await cluster.RunAsync($"join-key create {network} --enrols --node-lifetime 1d --uses 1 --expires 1d");
         Assert.Equal(("yes", "86400"), (created.Value("enrols"), created.Value("node_lifetime_s")));
         Assert.True((await cluster.RunAsync($"join-key list {network} -o json")).Document().GetProperty("keys")[0].GetProperty("enrols").GetBoolean());
         string[] enrol = ["node", "enrol", "--join-key-file", cluster.Write(created.Value("key")), "--cluster", RunningCluster.ClusterId, "--endpoints", cluster.EndPoints];
@@ -60,9 +61,22 @@ public sealed class JoinTests(RunningCluster cluster)
         Assert.StartsWith("warning: the join key has not taken effect", wrong.Error, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_key_has_limits_unless_they_are_lifted_in_words()
+    {
+        var (network, _) = await cluster.CreateAsync();
+        foreach (var options in new[] { "", " --uses unlimited --expires never" }) (await cluster.RunAsync($"join-key create {network}{options}")).Succeeded();
+        (await cluster.RunAsync($"join-key create {network} --uses 0")).Failed(ExitCode.WrongArgument, "wrong_argument");
+        (await cluster.RunAsync($"join-key create {network} --enrols --node-lifetime 1d --uses 5")).Failed(ExitCode.Refused, "invalid_argument");
+        (await cluster.RunAsync($"join-key create {network} --enrols --node-lifetime 1d --expires 90d")).Failed(ExitCode.Refused, "invalid_argument");
+
+        var keys = (await cluster.Client.ListJoinKeysAsync(network)).Require();
+        Assert.Equal([(0u, null), (1u, TimeSpan.FromDays(90))], keys.Select(key => (key.Uses, key.ExpiresAt - key.CreatedAt)).Order());
+    }
+
     [Theory]
-    [InlineData("--member-lifetime 8h", true)]
-    [InlineData("--member-lifetime 8h --uses 1", false)]
+    [InlineData("--member-lifetime 8h --uses 2", true)]
+    [InlineData("--member-lifetime 8h", false)]
     [InlineData("--uses 2", false)]
     public async Task A_key_that_lets_a_guest_rejoin_gets_a_warning(string options, bool warns)
     {
@@ -74,12 +88,12 @@ public sealed class JoinTests(RunningCluster cluster)
     [Theory]
     [InlineData("--node-lifetime 23h --uses 50", true)]
     [InlineData("--node-lifetime 1d --uses 50", false)]
-    [InlineData("--node-lifetime 1h", false)]
+    [InlineData("--node-lifetime 1h --uses unlimited", false)]
     [InlineData("--uses 1", false)]
     public async Task A_limited_key_with_a_short_lease_gets_a_warning(string options, bool warns)
     {
         var (network, _) = await cluster.CreateAsync();
-        var run = await cluster.RunAsync($"join-key create {network} --enrols {options}");
+        var run = await cluster.RunAsync($"join-key create {network} --enrols --expires 30d {options}");
         Assert.Equal((ExitCode.Ok, warns), (run.ExitCode, run.Error.StartsWith("warning: a machine whose lease lapses", StringComparison.Ordinal)));
     }
 
@@ -94,16 +108,16 @@ public sealed class JoinTests(RunningCluster cluster)
     public async Task A_removal_warns_of_the_reusable_key_that_admitted_the_machine(string command)
     {
         var (network, _) = await cluster.CreateAsync(JoinRule.Invite);
-        var other = (await cluster.Client.CreateJoinKeyAsync(network, new())).Require();
+        var other = (await cluster.Client.CreateJoinKeyAsync(network, new() { Uses = 3 })).Require();
         for (var i = 0; i < 2; i++) (await cluster.Client.JoinWithKeyAsync((await cluster.RegisterAsync()).Id, other.Key)).Require();
-        foreach (var uses in new uint[] { 1, 0 })
+        foreach (var uses in new uint[] { 1, NewJoinKey.Unlimited })
         {
             var node = await cluster.RegisterAsync();
             var key = (await cluster.Client.CreateJoinKeyAsync(network, new() { Uses = uses })).Require();
             (await cluster.Client.JoinWithKeyAsync(node.Id, key.Key)).Require();
             var words = command.Replace("NETWORK", $"{network}", StringComparison.Ordinal).Replace("NODE", $"{node.Id}", StringComparison.Ordinal);
             var run = await cluster.RunAsync(words);
-            Assert.Equal((ExitCode.Ok, uses == 0), (run.ExitCode, run.Error.Contains($"join-key revoke {network} {key.KeyId}", StringComparison.Ordinal)));
+            Assert.Equal((ExitCode.Ok, uses > 1), (run.ExitCode, run.Error.Contains($"join-key revoke {network} {key.KeyId}", StringComparison.Ordinal)));
             Assert.Equal(uses == 1, run.Error.Contains($"join-key list {network}", StringComparison.Ordinal));
             Assert.DoesNotContain($"revoke {network} {other.KeyId}", run.Error, StringComparison.Ordinal);
         }

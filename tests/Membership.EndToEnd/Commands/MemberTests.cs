@@ -107,5 +107,11 @@ public sealed class MemberTests(RunningCluster cluster)
         Assert.Equal(($"{owner.Id}", $"{member.Id}"), (transferred.Value("old_owner"), transferred.Value("new_owner")));
         var document = (await cluster.RunAsync($"member transfer-ownership {network} {owner.Id} --yes -o json")).Document();
         Assert.Equal(owner.Id.Value, document.GetProperty("new_owner").GetUInt32());
+
+        (await cluster.RunAsync($"member transfer-ownership {network} --yes")).Failed(ExitCode.WrongArgument, "wrong_argument");
+        (await cluster.RunAsync($"member transfer-ownership {network} {member.Id} --to-registry --yes")).Failed(ExitCode.WrongArgument, "wrong_argument");
+        (await cluster.RunAsync(owner, $"member transfer-ownership {network} --to-registry --yes")).Failed(ExitCode.Refused, "admin_required");
+        Assert.Equal("0", (await cluster.RunAsync($"member transfer-ownership {network} --to-registry --yes")).Value("new_owner"));
+        Assert.Equal("yes", (await cluster.RunAsync($"network get {network}")).Value("owned_by_registry"));
     }
 }

@@ -17,7 +17,7 @@ public sealed class NameTests(RunningCluster cluster)
         (await cluster.RunAsync($"network rename {network} {name}")).Succeeded();
         Assert.Equal($"{network}", (await cluster.RunAsync($"member list {name} -o json")).Document().GetProperty("network_id").ToString());
         Assert.Equal(name, (await cluster.RunAsync(owner, $"network get {name}")).Value("name"));
-        Assert.Equal("0", (await cluster.RunAsync("network get backbone")).Value("network_id"));
+        (await cluster.RunAsync("network get backbone")).Failed(ExitCode.Refused, "network_not_found");
         (await cluster.RunAsync($"audit --network {name}")).Succeeded();
         var missing = (await cluster.RunAsync("network delete no-such-network --yes")).Failed(ExitCode.Refused, "network_not_found");
         Assert.Contains("'no-such-network'", missing.Error, StringComparison.Ordinal);
@@ -51,9 +51,9 @@ public sealed class NameTests(RunningCluster cluster)
     public async Task Node_can_be_named_by_its_external_id()
     {
         var (first, second) = (await cluster.RegisterAsync(), await cluster.RegisterAsync());
-        (await cluster.RunAsync($"node external-id {first.Id}", "Alice@Example.com")).Succeeded();
+        (await cluster.RunAsync($"node external-id {first.Id}", "alice@example.com")).Succeeded();
         Assert.Equal($"{first.Id}", (await cluster.RunAsync("node get @alice@example.com")).Value("node_id"));
-        (await cluster.RunAsync("node get @alice@example")).Failed(ExitCode.Refused, "node_not_found");
+        (await cluster.RunAsync("node get @Alice@example.com")).Failed(ExitCode.Refused, "node_not_found");
         (await cluster.RunAsync($"node external-id {second.Id} alice@example.com")).Succeeded();
         var both = (await cluster.RunAsync("node deregister @alice@example.com --yes")).Failed(ExitCode.WrongArgument, "wrong_argument");
         Assert.Contains($"nodes {first.Id}, {second.Id} have", both.Error, StringComparison.Ordinal);
@@ -66,8 +66,9 @@ public sealed class NameTests(RunningCluster cluster)
         var (first, second) = (await cluster.RegisterAsync(), await cluster.RegisterAsync());
         var name = RunningCluster.NewName();
         foreach (var node in new[] { first, second }) (await cluster.RunAsync($"node external-id {node.Id} {name}")).Succeeded();
-        var listed = (await cluster.RunAsync("node list -o json --external-id", name.ToUpperInvariant())).Document().GetProperty("nodes").EnumerateArray()
-            .ToList();
+        Assert.Empty((await cluster.RunAsync("node list --external-id", name.ToUpperInvariant())).Succeeded().Rows().Skip(1));
+        var listed = (await cluster.RunAsync("node list -o json --ignore-case --external-id", name.ToUpperInvariant())).Document().GetProperty("nodes")
+            .EnumerateArray().ToList();
         Assert.Equal([first.Id.Value, second.Id.Value], listed.Select(node => node.GetProperty("node_id").GetUInt32()));
         Assert.All(listed, node => Assert.Equal(name, node.GetProperty("external_id").GetString()));
         var key = listed[1].GetProperty("public_key").GetString()!;

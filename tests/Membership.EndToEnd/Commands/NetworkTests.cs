@@ -16,8 +16,15 @@ public sealed class NetworkTests(RunningCluster cluster)
         var (owner, name) = (await cluster.RegisterAsync(), RunningCluster.NewName());
         var made = await cluster.RunAsync($"network create {name} --owner {owner.Id}");
         var info = (await cluster.Client.GetNetworkAsync(new(ushort.Parse(made.Value("network_id"), null)))).Require();
-        Assert.Equal((name, JoinRule.Open, false), (info.Name, info.JoinRule, info.Enterprise));
-        Assert.Equal(("open", "no"), (made.Value("join_rule"), made.Value("managed")));
+        Assert.Equal((name, JoinRule.Invite, true, false), (info.Name, info.JoinRule, info.Enterprise, info.IsOwnedByRegistry));
+        Assert.Equal(("invite", "no"), (made.Value("join_rule"), made.Value("managed")));
+
+        made = await cluster.RunAsync($"network create {RunningCluster.NewName()} --join-rule open --enterprise false");
+        var shown = await cluster.RunAsync($"network get {made.Value("network_id")}");
+        Assert.Equal(("no", "0", "yes"), (shown.Value("enterprise"), shown.Value("members"), shown.Value("owned_by_registry")));
+        (await cluster.RunAsync($"network create {RunningCluster.NewName()} --join-token unused")).Failed(ExitCode.WrongArgument, "wrong_argument");
+        (await cluster.RunAsync($"network join-rule {info.Network} approval --join-token unused")).Failed(ExitCode.WrongArgument, "wrong_argument");
+        Assert.Equal("yes", (await cluster.RunAsync($"network create --enterprise {RunningCluster.NewName()}")).Value("enterprise"));
 
         var rules = cluster.Write("""{"links":3,"cycle":"24h"}""");
         var policy = cluster.Write("""{"version":1,"rules":[]}""");

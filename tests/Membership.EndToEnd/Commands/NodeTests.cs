@@ -35,7 +35,8 @@ public sealed class NodeTests(RunningCluster cluster)
         var (network, owner) = await cluster.CreateAsync();
         var shown = await cluster.RunAsync($"node get {owner.Id}");
         Assert.Equal(($"{network}", "1"), (shown.Value("networks"), shown.Value("key_version")));
-        var document = (await Tool.RunAsync("node", "get", $"{owner.Id}", "--endpoints", cluster.EndPoints, "-o", "json")).Document();
+        (await Tool.RunAsync("node", "get", $"{owner.Id}", "--endpoints", cluster.EndPoints)).Failed(ExitCode.Refused, "node_not_found");
+        var document = (await cluster.RunAsync(owner, $"node get {owner.Id} -o json")).Document();
         Assert.Equal(owner.Id.Value, document.GetProperty("node_id").GetUInt32());
         (await cluster.RunAsync("node get 4000000000")).Failed(ExitCode.Refused, "node_not_found");
     }
@@ -51,8 +52,7 @@ public sealed class NodeTests(RunningCluster cluster)
         (await cluster.RunAsync(node, "node list")).Failed(ExitCode.Refused, "admin_required");
 
         var blank = await Tool.RunAsync("node", "list", "--external-id", "", "--endpoints", cluster.EndPoints, "--token-file", cluster.TokenFile);
-        Assert.Contains(blank.Rows(), row => row[0] == $"{node.Id}");
-        Assert.Contains("warning: --external-id is empty", blank.Error, StringComparison.Ordinal);
+        blank.Failed(ExitCode.WrongArgument, "wrong_argument");
     }
 
     [Fact]

@@ -116,6 +116,8 @@ public sealed class PreviewTests(RunningCluster cluster) : IClassFixture<Running
         var (network, owner) = await cluster.CreateAsync();
         var node = (await cluster.JoinAsync(network)).Id;
 
+        Assert.Matches("the registry becomes the owner", (await cluster.AnswerAsync(false, $"node deregister {owner.Id}")).Error);
+        (await cluster.Client.PromoteMemberAsync(network, node)).Require();
         Assert.Matches($"node {node} becomes the owner", (await cluster.AnswerAsync(false, $"node deregister {owner.Id}")).Error);
         Assert.Matches($"open, so node {node} can rejoin", (await cluster.AnswerAsync(false, $"member kick {network} {node}")).Error);
     }
@@ -163,7 +165,7 @@ public sealed class PreviewTests(RunningCluster cluster) : IClassFixture<Running
         var (network, _) = await cluster.CreateAsync(JoinRule.Invite);
         var token = cluster.Write($"{Guid.NewGuid()}");
         (await cluster.RunAsync($"network admin-token {network} --new-token-file", token)).Succeeded();
-        var key = (await cluster.Client.CreateJoinKeyAsync(network, new())).Require();
+        var key = (await cluster.Client.CreateJoinKeyAsync(network, new() { Uses = 2 })).Require();
         var node = (await cluster.RegisterAsync()).Id;
         (await cluster.Client.JoinWithKeyAsync(node, key.Key)).Require();
         var kick = $"member kick {network} {node} --yes --idempotency-key {Guid.NewGuid()}";

@@ -16,7 +16,7 @@ public sealed class RemovalTests(RunningCluster cluster)
     public async Task A_removal_is_noted_listed_and_lifted(string command, string cause)
     {
         var (network, owner) = await cluster.CreateAsync();
-        var key = (await cluster.Client.CreateJoinKeyAsync(network, new() { Enrols = true })).Require();
+        var key = (await cluster.Client.CreateJoinKeyAsync(network, new() { Enrols = true, Uses = Client.NewJoinKey.Unlimited })).Require();
         using var machine = NodeKey.Create(new byte[NodeKey.SeedBytes]);
         var node = (await cluster.Client.EnrolNodeAsync(machine, key.Key)).Require().Node;
         var lift = $"removal lift {network} {machine.PublicKey}";
@@ -39,7 +39,7 @@ public sealed class RemovalTests(RunningCluster cluster)
     [InlineData("member kick NETWORK NODE --yes")]
     [InlineData("member leave NETWORK NODE --yes")]
     [InlineData("node deregister NODE --yes")]
-    public async Task The_removal_of_a_member_warns_of_the_tokens_that_it_has_set(string command)
+    public async Task The_removal_of_a_member_revokes_the_tokens_that_it_has_set(string command)
     {
         var (network, former) = await cluster.CreateAsync();
         (await cluster.RunAsync(former, $"network admin-token {network} --new-token-file", cluster.Write($"{Guid.NewGuid()}"))).Succeeded();
@@ -49,9 +49,9 @@ public sealed class RemovalTests(RunningCluster cluster)
         var run = await cluster.RunAsync(Fill(command, network, former.Id));
 
         Assert.Equal(ExitCode.Ok, run.ExitCode);
-        Assert.Contains($"node {former.Id} has set the network's admin token, which stays valid", run.Error, StringComparison.Ordinal);
-        Assert.Contains($"node {former.Id} has set the join token, which stays valid", run.Error, StringComparison.Ordinal);
-        Assert.Equal($"{former.Id}", (await cluster.RunAsync($"network get {network}")).Value("admin_token_set_by"));
+        Assert.Contains($"node {former.Id} has set the network's admin token, which is revoked", run.Error, StringComparison.Ordinal);
+        Assert.Contains($"node {former.Id} has set the join token, which is revoked", run.Error, StringComparison.Ordinal);
+        Assert.Null((await cluster.Client.GetNetworkAsync(network)).Require().AdminTokenSetBy);
     }
 
     [Fact]

@@ -16,7 +16,7 @@ public sealed class TransactionTests(RunningCluster cluster)
             {
               "conditions": [{"check": "exists", "node_id": {{{owner.Id}}}}],
               "steps": [
-                {"type": "create_network", "node_id": {{{owner.Id}}}, "name": "from-a-file"}, // A comment.
+                {"type": "create_network", "node_id": {{{owner.Id}}}, "name": "from-a-file", "join_rule": "open"}, // A comment.
                 {"type": "join_network", "network_id": {"step": 0}, "node_id": {{{guest.Id}}} },
               ]
             }

@@ -25,7 +25,6 @@ public sealed class UnusedOptionTests(RunningCluster cluster)
     [InlineData("member tags NETWORK", "--reason why")]
     [InlineData("network policy NETWORK --max-members 5", "--consistency leader")]
     [InlineData("network delete NETWORK --dry-run", "--idempotency-key once")]
-    [InlineData("network join-rule NETWORK invite", "--join-token a-join-token")]
     public async Task A_harmless_option_gets_a_warning(string words, string option)
     {
         var (network, _) = await cluster.CreateAsync();

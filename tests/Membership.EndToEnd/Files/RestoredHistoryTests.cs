@@ -40,10 +40,15 @@ public sealed class RestoredHistoryTests(RunningCluster cluster)
         using var key = Protocol.Signing.NodeKey.FromSeed(RandomNumberGenerator.GetBytes(32));
         var registered = Assert.IsType<Done<NodeRegistration>>(await client.RegisterNodeAsync(key.PublicKey));
         Assert.Equal(node.Id.Value + nodes + 1, registered.Answer.Node.Value);
-        var created = (await client.CreateNetworkAsync(new() { Creator = node.Id, Name = "later" })).Require();
+        var created = (await client.CreateNetworkAsync(new() { Creator = node.Id, Name = "later", JoinRule = JoinRule.Open })).Require();
         Assert.Equal(network.Value + networks + 1, created.Network.Value);
 
-        // The old cluster had the same revision, with other events.
+        // No cursor of the old cluster may continue unnoticed, whether it is from before or after the backup.
+        var saved = Backup.Read(backup).State.Revision;
+        foreach (var cursor in new[] { 0UL, saved, saved + 1, saved + 2, saved + 1_000_000_000 })
+            Assert.IsType<PresentState>(await client.WatchAsync(cursor).FirstAsync());
+
+        // Another restore of the same backup has the same revisions, with other events.
         var first = await client.WatchAsync(registered.Revision, new() { HistoryOf = RunningCluster.ClusterId }).FirstAsync();
         Assert.Equal("new", Assert.IsType<PresentState>(first).Cluster);
         Assert.IsType<WatchedEvent>(await client.WatchAsync(registered.Revision, new() { HistoryOf = "new" }).FirstAsync());
@@ -60,7 +65,8 @@ public sealed class RestoredHistoryTests(RunningCluster cluster)
         await using var client = replicas.Connect("new");
 
         // More networks than the shared cluster has ever deleted.
-        var created = await Task.WhenAll(Enumerable.Range(0, 100).Select(i => client.CreateNetworkAsync(new() { Creator = node.Id, Name = $"later-{i}" })));
+        var created = await Task.WhenAll(Enumerable.Range(0, 100).Select(i => client.CreateNetworkAsync(
+            new() { Creator = node.Id, Name = $"later-{i}", JoinRule = JoinRule.Open })));
         Assert.Equal(100, created.Select(outcome => outcome.Require().Network).Distinct().Count());
     }
 

@@ -18,7 +18,7 @@ public sealed class LaterRegistryTests
         using var next = NodeKey.Create(new byte[NodeKey.SeedBytes]);
         Assert.Contains("invalid", $"{(await RegisterAsync("no key"))["error"]}", StringComparison.Ordinal);
         var node = new NodeId((await RegisterAsync($"{lost.PublicKey}"))["node_id"]!.GetValue<uint>());
-        var ops = (await scene.Cluster.CreateNetworkAsync(new() { Creator = node, Name = "ops" })).Require().Network;
+        var ops = (await scene.Cluster.CreateNetworkAsync(new() { Creator = node, Name = "ops", JoinRule = JoinRule.Open })).Require().Network;
         await scene.AgreeAsync($"ops: {node} member");
 
         scene.Old.Reap(node.Value);

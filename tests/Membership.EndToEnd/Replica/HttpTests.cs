@@ -22,7 +22,7 @@ public sealed class HttpTests(RunningCluster cluster) : IDisposable
     {
         var node = await cluster.RegisterAsync();
         var name = RunningCluster.NewName();
-        var (status, made) = await ServedAsync("a", "create_network", new { node_id = node.Id.Value, name });
+        var (status, made) = await ServedAsync("a", "create_network", new { node_id = node.Id.Value, name, join_rule = "open" });
         Assert.Equal((HttpStatusCode.OK, "create_network_ok"), (status, made.GetProperty("type").GetString()));
         (status, var seen) = await ServedAsync("b", "get_network", new { network_id = made.GetProperty("network_id").GetInt32() });
         Assert.Equal((HttpStatusCode.OK, name), (status, seen.GetProperty("name").GetString()));

@@ -68,7 +68,7 @@ public sealed class SecretTests
         Assert.Equal((false, true), (await IsValidAsync(former), await IsValidAsync(later)));
         Assert.Contains("are invalid", (await RestoreAsync("retired", file)).Error, StringComparison.Ordinal);
 
-        async Task<string> CreateKeyAsync() => (await client.WithIdempotencyKey("the first key").CreateJoinKeyAsync(network, new())).Require().Key;
+        async Task<string> CreateKeyAsync() => (await client.WithIdempotencyKey("the first key").CreateJoinKeyAsync(network, new() { Uses = 2 })).Require().Key;
 
         async Task<bool> IsValidAsync(string token) =>
             MemberCertificate.TryVerify(token, (await client.GetCertificateKeysAsync()).Require(), network, DateTimeOffset.UtcNow, out _);

@@ -31,7 +31,7 @@ public sealed class SmallMemoryTests
         {
             var node = (await client.RegisterNodeAsync(owner)).Require().Node;
             for (var i = 0; i < Networks; i++)
-                documents[(await client.CreateNetworkAsync(new() { Creator = node, Name = $"n{i}" })).Require().Network] = "";
+                documents[(await client.CreateNetworkAsync(new() { Creator = node, Name = $"n{i}", JoinRule = JoinRule.Open })).Require().Network] = "";
             for (var round = 0; round < Rounds; round++)
             {
                 foreach (var network in documents.Keys) documents[network] = DocumentOf(network, round);

@@ -22,7 +22,7 @@ public sealed class UnusualStateTests
         const int Levels = 5000;
         var rules = new string('[', Levels) + new string(']', Levels);
         using var imported = Imported.Of(FileWithPolicy($$"""{"version":1,"rules":{{rules}}}"""));
-        Assert.Equal("1 owner", imported.Members(1));
+        Assert.Equal("1 member", imported.Members(1));
         Assert.Contains("expr_policy_dropped network 1", imported.ShortNotes);
     }
 

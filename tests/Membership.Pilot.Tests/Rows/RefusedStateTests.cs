@@ -14,7 +14,7 @@ public sealed class RefusedStateTests
 
     [Theory]
     [InlineData("""{"1":"member","2":"admin","3":"admin"}""", "1 member, 2 owner, 3 admin")]
-    [InlineData("""{"1":"member","2":"member","3":"member"}""", "1 owner, 2 member, 3 member")]
+    [InlineData("""{"1":"member","2":"member","3":"member"}""", "1 member, 2 member, 3 member")]
     public void No_owner(string roles, string expected)
     {
         using var imported = Imported.Of(new OldState().Nodes(1, 2, 3).Network(8, [1, 2, 3], $$$"""{"member_roles":{{{roles}}}}"""));
@@ -34,7 +34,8 @@ public sealed class RefusedStateTests
     public void No_roles()
     {
         using var imported = Imported.Of(new OldState().Nodes(1, 2).Network(8, [2, 1], """{"member_roles":null}"""));
-        Assert.Equal("2 owner, 1 member", imported.Members(8));
+        Assert.Equal("2 member, 1 member", imported.Members(8));
+        Assert.True(imported.Network(8).IsOwnedByRegistry);
     }
 
     [Fact]
@@ -96,7 +97,7 @@ public sealed class RefusedStateTests
     public void Node_without_a_valid_key_is_left_out(string key)
     {
         using var imported = Imported.Of(new OldState().Nodes(1, 2).Node(3, $$"""{"public_key":"{{key}}"}""").Network(1, [3, 2, 1]));
-        Assert.Equal(("1, 2", "2 owner, 1 member"), (imported.Members(0), imported.Members(1)));
+        Assert.Equal(("1, 2", "2 member, 1 member"), (imported.Members(0), imported.Members(1)));
         Assert.Contains("node_key_invalid node 3", imported.ShortNotes);
         Assert.Equal(new(4), imported.Apply(new RegisterNode(OldState.PublicKeyOf(3))).Results.Node);
     }
@@ -106,7 +107,7 @@ public sealed class RefusedStateTests
     {
         var file = new OldState().Node(1).Sleeping(2).Sleeping(2, OldState.PublicKeyOf(99)).Network(1, [2, 1]);
         using var undecided = Imported.Of(file);
-        Assert.Equal(("1", "1 owner"), (undecided.Members(0), undecided.Members(1)));
+        Assert.Equal(("1", "1 member"), (undecided.Members(0), undecided.Members(1)));
         Assert.Contains("node_key_ambiguous node 2", undecided.ShortNotes);
 
         using var decided = Imported.Of(file, new Dictionary<NodeId, PublicKey> { [new(2)] = OldState.PublicKeyOf(99) });

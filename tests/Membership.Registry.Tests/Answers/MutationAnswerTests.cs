@@ -51,10 +51,10 @@ public sealed class MutationAnswerTests : IDisposable
     {
         Answers(
             "{\"type\":\"create_network_ok\",\"revision\":5,\"network_id\":1,\"name\":\"ops\",\"join_rule\":\"open\",\"enterprise\":true,\"managed\":true}",
-            $$"""{"type":"create_network","node_id":1,"name":"ops","enterprise":true,"rules":{{Rules}}}""");
+            $$"""{"type":"create_network","node_id":1,"name":"ops","join_rule":"open","enterprise":true,"rules":{{Rules}}}""");
         Answers(
             "{\"type\":\"create_network_ok\",\"revision\":6,\"network_id\":2,\"name\":\"dev\",\"join_rule\":\"open\",\"enterprise\":false}",
-            """{"type":"create_network","node_id":1,"name":"dev"}""");
+            """{"type":"create_network","node_id":1,"name":"dev","join_rule":"open"}""");
         Answers("{\"type\":\"rename_network_ok\",\"revision\":7,\"network_id\":2,\"name\":\"qa\"}", """{"type":"rename_network","network_id":2,"name":"qa"}""");
         Answers(
             "{\"type\":\"set_network_enterprise_ok\",\"revision\":8,\"network_id\":2,\"enterprise\":true}",
@@ -78,7 +78,7 @@ public sealed class MutationAnswerTests : IDisposable
     [Fact]
     public void A_policy_change_returns_the_whole_policy()
     {
-        _world.Change("""{"type":"create_network","node_id":1,"name":"ops","enterprise":true}""");
+        _world.Change("""{"type":"create_network","node_id":1,"name":"ops","join_rule":"open","enterprise":true}""");
         const string First = """{"type":"set_network_policy","network_id":1,"max_members":9}""";
         var outcome = _world.Apply(First, Actor.Admin());
         Assert.Equal(
@@ -98,7 +98,7 @@ public sealed class MutationAnswerTests : IDisposable
     [Fact]
     public void Members()
     {
-        _world.Change("""{"type":"create_network","node_id":1,"name":"ops","enterprise":true}""");
+        _world.Change("""{"type":"create_network","node_id":1,"name":"ops","join_rule":"open","enterprise":true}""");
         Answers(
             "{\"type\":\"join_network_ok\",\"revision\":6,\"network_id\":1,\"address\":\"1:0001.0000.0002\",\"role\":\"member\"}",
             """{"type":"join_network","node_id":2,"network_id":1}""");
@@ -166,8 +166,11 @@ public sealed class MutationAnswerTests : IDisposable
     }
 
     [Fact]
-    public void A_successful_answer_has_no_field_named_error() =>
-        Assert.DoesNotContain("\"error\"", _world.Change("""{"type":"create_network","node_id":1,"name":"error"}""").Replace(":\"error\"", ""), StringComparison.Ordinal);
+    public void A_successful_answer_has_no_field_named_error()
+    {
+        var named = _world.Change("""{"type":"create_network","node_id":1,"name":"error","join_rule":"open"}""");
+        Assert.DoesNotContain("\"error\"", named.Replace(":\"error\"", ""), StringComparison.Ordinal);
+    }
 
     private void Answers(string expected, string request) => Assert.Equal(expected, _world.Change(request));
 }

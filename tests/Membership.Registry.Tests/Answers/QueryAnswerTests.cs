@@ -107,7 +107,11 @@ public sealed class QueryAnswerTests : IDisposable
         var told = $"{{\"type\":\"get_node_ok\",\"revision\":10,\"node_id\":1,\"public_key\":\"{World.KeyOf(1)}\",\"key_version\":1,\"task_exec\":false,\"registered_at\":1763900000,\"networks\":";
         const string Request = "{\"type\":\"get_node\",\"node_id\":1}";
         Assert.Equal(told + "[1],\"external_id\":\"x\"}", _world.Ask(Request, node: 1));
-        Assert.Equal(told + "[]}", _world.Ask(Request, node: 3));
+        Assert.Contains("node_not_found", _world.Ask(Request, node: 3), StringComparison.Ordinal);
+
+        _world.Change("""{"type":"set_join_rule","network_id":1,"join_rule":"open"}""");
+        _world.Change("""{"type":"join_network","node_id":3,"network_id":1}""");
+        Assert.Equal(told.Replace("\"revision\":10", "\"revision\":12") + "[1]}", _world.Ask(Request, node: 3));
     }
 
     [Fact]

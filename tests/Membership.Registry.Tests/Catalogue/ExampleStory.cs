@@ -59,7 +59,7 @@ internal sealed class ExampleStory(ReplicaHost host, Func<StoryStep, Task>? afte
 
     private async Task NetworksAsync()
     {
-        await ShowAsync("create_network", """{"node_id": 1, "name": "office"}""");
+        await ShowAsync("create_network", """{"node_id": 1, "name": "office", "join_rule": "open"}""");
         await ShowAsync("rename_network", """{"network_id": 1, "name": "ops"}""", signer: 1);
         await ShowAsync("set_network_enterprise", """{"network_id": 1, "enterprise": true}""");
         await ShowAsync("set_join_rule", """{"network_id": 1, "join_rule": "token", "token": "a-long-random-text"}""");
@@ -161,7 +161,10 @@ internal sealed class ExampleStory(ReplicaHost host, Func<StoryStep, Task>? afte
         await ShowAsync("run_transaction", """
             {
                 "conditions": [{"check": "exists", "node_id": 2}],
-                "steps": [{"type": "create_network", "node_id": 1, "name": "lab"}, {"type": "join_network", "node_id": 2, "network_id": {"step": 0}}]
+                "steps": [
+                    {"type": "create_network", "node_id": 1, "name": "lab", "join_rule": "invite", "enterprise": true},
+                    {"type": "set_member", "network_id": {"step": 0}, "target_node_id": 2, "role": "member"}
+                ]
             }
             """);
         await ShowAsync("delete_network", """{"network_id": 2}""", signer: 1);

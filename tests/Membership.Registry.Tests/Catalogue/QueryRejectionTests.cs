@@ -86,7 +86,8 @@ public sealed class QueryRejectionTests
         var stranger = await client.RegisterAsync();
         var suspended = await client.JoinAsync(1);
         RegistryClient.Ok(await client.AdminAsync("set_node_suspended", ("node_id", suspended.Id), ("suspended", true)));
-        return [member, stranger, suspended];
+        var withoutPeers = await client.JoinAsync(2, "secret");
+        return [member, stranger, suspended, withoutPeers];
     }
 
     private static async Task<List<Code>> AskAsync(RegistryClient client, TestNode[] nodes, string query, (string, object?)[] fields)

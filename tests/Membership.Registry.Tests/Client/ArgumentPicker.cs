@@ -55,6 +55,12 @@ internal sealed class ArgumentPicker(int seed, IReadOnlyList<CreatedJoinKey> key
     private PeerRules Pairs() => new(Usually(
         [new(Text("web", "db") ?? "", Usually(Any("web", "*"), "a:b"))], Enumerable.Range(0, 257).Select(i => new TagPair("web", $"t{i}")).ToArray()));
 
+    private NodeSelection Selection()
+    {
+        var (key, externalId) = (Any(NodeKeys).PublicKey, Text("one", "ONE") is { Length: > 0 } text ? text : "two");
+        return Any(NodeSelection.All, new(key), new(externalId), new(key, externalId)) with { Exact = Any(true, false) };
+    }
+
     private TimeSpan? Lifetime() => Usually<TimeSpan?>(Any(null, (TimeSpan?)TimeSpan.FromHours(1.0001)), TimeSpan.FromTicks(-1), TimeSpan.FromDays(100_000));
 
     private Expiry Expiry() => Any(Membership.Expiry.Never, TimeSpan.FromHours(1), DateTimeOffset.UnixEpoch.AddYears(130), DateTimeOffset.UnixEpoch.AddYears(1), TimeSpan.FromDays(99_999));
@@ -112,7 +118,7 @@ internal sealed class ArgumentPicker(int seed, IReadOnlyList<CreatedJoinKey> key
         nameof(QueryOptions) or nameof(ListOptions) => Any(null, Options()),
         nameof(Membership.Client.Transaction) => Transaction(),
         nameof(Condition) => Any(Condition.Exists(Membership.Scope.Of(Node())), Condition.Absent(Membership.Scope.Of(Network()), "one"), Condition.UnchangedSince(Any(1ul, 999ul), Scope())),
-        nameof(NodeSelection) => new NodeSelection(Any(null, (PublicKey?)Any(NodeKeys).PublicKey), Text(null, "one")),
+        nameof(NodeSelection) => Selection(),
         nameof(ValueSelection) => new ValueSelection(Scope()) { Name = Text(null, "one"), Nested = Any(true, false) },
         nameof(PeerSelection) => new PeerSelection(Node()) { Network = Any(null, (NetworkId?)Network()), Values = [Text("one")!, "two"] },
         nameof(PeerRules) => Any(PeerRules.Everybody, PeerRules.Nobody, Pairs(), Pairs()),
@@ -123,7 +129,7 @@ internal sealed class ArgumentPicker(int seed, IReadOnlyList<CreatedJoinKey> key
         {
             Label = Text("one"),
             Expiry = Expiry(),
-            Uses = Any(0u, 2u),
+            Uses = Usually(Any<uint?>(null, 2, NewJoinKey.Unlimited), 0u),
             Tags = Tags(),
             MemberLifetime = Lifetime(),
             Enrols = Usually(true, false),
@@ -139,7 +145,7 @@ internal sealed class ArgumentPicker(int seed, IReadOnlyList<CreatedJoinKey> key
         },
         nameof(NewNetwork) => new NewNetwork
         {
-            Creator = Node(),
+            Creator = Usually<NodeId?>(Node(), [null]),
             Name = Text($"n{Any(1, 2, 3, 4, 5, 6)}")!,
             JoinRule = Word<JoinRule>(),
             JoinToken = Text(null, null, "a-token-of-some-length"),

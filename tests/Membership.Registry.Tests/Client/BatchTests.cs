@@ -96,7 +96,7 @@ public sealed class BatchTests
     private static async Task<MembershipClient> ConnectAsync(MembershipClientOptions options)
     {
         var client = new MembershipClient(options, ClientIdentity.AdminToken("secret"));
-        await client.GetNetworkAsync(Clients.Ops);
+        _ = await client.GetNetworkAsync(Clients.Ops);
         return client;
     }
 

@@ -69,7 +69,7 @@ public sealed class CertificateTests
     private static async Task<(NetworkId, TestNode)> PrepareAsync(MembershipTestCluster cluster)
     {
         var (owner, guest) = (await cluster.AddNodeAsync(), await cluster.AddNodeAsync());
-        var network = (await cluster.Client.CreateNetworkAsync(new() { Creator = owner.Id, Name = "ops", Enterprise = true })).Require().Network;
+        var network = (await cluster.Client.CreateNetworkAsync(new() { Creator = owner.Id, Name = "ops", JoinRule = JoinRule.Open })).Require().Network;
         (await cluster.Client.JoinNetworkAsync(guest.Id, network)).Require();
         return (network, guest);
     }

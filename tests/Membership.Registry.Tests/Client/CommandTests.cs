@@ -47,11 +47,11 @@ public sealed class CommandTests
         }
 
         // The story lacks these forms.
-        await client.TransferLeadershipAsync();
-        await client.FindValueAsync("host", "gate", Clients.Ops);
-        await client.RunTransactionAsync(new Transaction().RotateNodeKey(Clients.Alice, Clients.Key));
-        await client.DryRunAsync(new Transaction().Require(Condition.Absent(Clients.Ops, "host")).DeleteNetwork(Clients.Ops));
-        await client.As(ClientIdentity.NewKey(Clients.Key)).RegisterNodeAsync(Clients.Key.PublicKey);
+        _ = await client.TransferLeadershipAsync();
+        _ = await client.FindValueAsync("host", "gate", Clients.Ops);
+        _ = await client.RunTransactionAsync(new Transaction().RotateNodeKey(Clients.Alice, Clients.Key));
+        _ = await client.DryRunAsync(new Transaction().Require(Condition.Absent(Clients.Ops, "host")).DeleteNetwork(Clients.Ops));
+        _ = await client.As(ClientIdentity.NewKey(Clients.Key)).RegisterNodeAsync(Clients.Key.PublicKey);
         Assert.Equal(RequestParser.Types.Order(), replica.Requests.Select(r => r.Type).Distinct().Order());
         var parsed = replica.Requests.Select(r => r.Read()).ToList();
         Assert.All(parsed.Where(r => r.Command is MutationCommand { IsDryRun: false }), r => Assert.NotNull(r.RequestId));
@@ -67,8 +67,8 @@ public sealed class CommandTests
         foreach (var identity in new[] { ClientIdentity.AdminToken("sesame"), ClientIdentity.NetworkAdminToken("sesame") })
         {
             await using var client = new MembershipClient(Clients.Options(replica), identity);
-            await client.RenameNetworkAsync(Clients.Ops, "dev");
-            await client.GetNetworkAsync(Clients.Ops);
+            _ = await client.RenameNetworkAsync(Clients.Ops, "dev");
+            _ = await client.GetNetworkAsync(Clients.Ops);
             Assert.DoesNotContain("sesame", identity.ToString(), StringComparison.Ordinal);
         }
 
@@ -109,13 +109,13 @@ public sealed class CommandTests
             ? r.Ok($"\"network_id\":7,\"expr_policy\":{Document}")
             : r.Ok("\"network_id\":7,\"name\":\"ops\",\"enterprise\":true,\"managed\":true"));
         await using var client = Clients.Admin(replica);
-        await client.CreateNetworkAsync(new() { Creator = Clients.Alice, Name = "ops", Rules = Rules, ExprPolicy = Document });
+        _ = await client.CreateNetworkAsync(new() { Creator = Clients.Alice, Name = "ops", Rules = Rules, ExprPolicy = Document });
         var mutation = Assert.IsType<CreateNetwork>(Assert.IsType<MutationCommand>(replica.Requests[0].Read().Command).Mutation);
         Assert.Equal(Code.Ok, mutation.Verdict);
         Assert.Equal(Rules, mutation.Rules);
         Assert.Equal(Document, System.Text.Encoding.UTF8.GetString(mutation.ExprPolicy.Span));
         Assert.Equal(Document, (await client.GetExprPolicyAsync(Clients.Ops)).Require().Document);
-        await client.SetExprPolicyAsync(Clients.Ops, "no JSON");
+        _ = await client.SetExprPolicyAsync(Clients.Ops, "no JSON");
         Assert.Equal(Code.ExprPolicyInvalid, Assert.IsType<SetExprPolicy>(Assert.IsType<MutationCommand>(replica.Requests[2].Read().Command).Mutation).Verdict);
     }
 

@@ -63,7 +63,7 @@ public sealed class EmbeddedTests(SharedReplica shared)
         var network = new NetworkId((ushort)await client.CreateAsync(await client.RegisterAsync()));
         await using var embedded = client.Handlers.CreateClient();
 
-        await Task.WhenAll(embedded.GetNetworkAsync(network), embedded.GetNetworkAsync(network));
+        Assert.All(await Task.WhenAll(embedded.GetNetworkAsync(network), embedded.GetNetworkAsync(network)), outcome => outcome.Require());
 
         Assert.Equal(2, client.Handlers.CountRequests(network));
     }

@@ -151,7 +151,8 @@ public sealed class ExportProperties : IAsyncLifetime
         if (rollback.IsRenamed) await TagAllAsync(id, "a", "b");
         await EditAsync(id, earlier);
         var departed = await JoinAsync(id, rollback.Departed);
-        var key = (await Admin.CreateJoinKeyAsync(id, new() { Enrols = true, NodeLifetime = TimeSpan.FromDays(1), Tags = ["b"] })).Require().Key;
+        var fleetKey = new NewJoinKey { Enrols = true, Uses = NewJoinKey.Unlimited, Expiry = Expiry.Never, NodeLifetime = TimeSpan.FromDays(1), Tags = ["b"] };
+        var key = (await Admin.CreateJoinKeyAsync(id, fleetKey)).Require().Key;
         var leased = await EnrolAsync(key, rollback.Leased);
         var guests = await JoinAsync(id, rollback.Guests);
         foreach (var (at, node) in guests.Index()) (await Admin.SetMemberExpiryAsync(id, node, GuestInterval * (at + 1))).Require();
@@ -170,9 +171,9 @@ public sealed class ExportProperties : IAsyncLifetime
         if (departed.Count > 0) export = [await SkipAsync(export[0], departed, rollback)];
         await ResumeOwnerIfRequiredAsync(id, export);
         var changed = await ReadPeersAsync();
-        var owner = await Admin.EnumerateNodesAsync(id).SingleAsync(member => member.Role == Role.Owner);
-        ConcurrentQueue<NodeId> machines = new(leased.Where(node => node != owner.Node));
-        var (plan, transient) = await RollBackAsync(export, rollback, turnovers, machines, key, guests.Contains(owner.Node) ? [] : guests);
+        var owner = await Admin.EnumerateNodesAsync(id).Where(member => member.Role == Role.Owner).Select(member => member.Node).SingleOrDefaultAsync();
+        ConcurrentQueue<NodeId> machines = new(leased.Where(node => node != owner));
+        var (plan, transient) = await RollBackAsync(export, rollback, turnovers, machines, key, guests.Contains(owner) ? [] : guests);
 
         exempt.UnionWith(transient);
         transient.UnionWith(departed);
@@ -237,7 +238,7 @@ public sealed class ExportProperties : IAsyncLifetime
 
     private async Task TagAllAsync(NetworkId id, string server, string laptop)
     {
-        foreach (var node in Nodes) await Admin.SetMemberTagsAsync(id, node, [node == Nodes[0] ? server : laptop]);
+        foreach (var node in Nodes) _ = await Admin.SetMemberTagsAsync(id, node, [node == Nodes[0] ? server : laptop]);
         (await Admin.SetPeerRulesAsync(id, new(new TagPair(server, laptop)))).Require();
     }
 
@@ -275,7 +276,7 @@ public sealed class ExportProperties : IAsyncLifetime
     // A rejected edit changes nothing.
     private async Task EditAsync(NetworkId id, Edit[] edits)
     {
-        foreach (var edit in edits) await Admin.RunTransactionAsync(edit.Add(new(), id));
+        foreach (var edit in edits) _ = await Admin.RunTransactionAsync(edit.Add(new(), id));
     }
 
     private Task<List<(NodeId, NodeId)>> ReadPeersAsync() => PartRecorder.ReadPeersAsync(Admin, Nodes);

@@ -39,7 +39,7 @@ public sealed class GuestTests(SharedReplica shared)
     {
         await using var cluster = await MembershipTestCluster.StartAsync(3);
         var owner = await cluster.AddNodeAsync();
-        var network = (await cluster.Client.CreateNetworkAsync(new() { Creator = owner, Name = "ops" })).Require().Network;
+        var network = (await cluster.Client.CreateNetworkAsync(new() { Creator = owner, Name = "ops", JoinRule = JoinRule.Open })).Require().Network;
         var expiry = (await cluster.Client.SetMemberExpiryAsync(network, owner, TimeSpan.FromDays(1))).Require().ExpiresAt!;
         var guest = cluster.Followers[0].Client.As(Actor.ForNode(owner));
         var steps = new Transaction().RenameNetwork(network, "dev").SetNetworkAdminToken(network, Token);

@@ -61,7 +61,7 @@ public sealed class HeadOfLineTests
         _time.Advance(TimeSpan.FromSeconds(5));
         Assert.Equal(Code.Unavailable, (await neverSent.WaitAsync(Wait.Limit)).Code);
         _time.Advance(TimeSpan.FromSeconds(5));
-        await window.WaitAsync(Wait.Limit);
+        _ = await window.WaitAsync(Wait.Limit);
         await Wait.UntilAsync(() => _newestAttempt > ClientSession.WindowMax, "the first attempt of the call that has waited");
         _time.Advance(TimeSpan.FromSeconds(5));
         Assert.Equal(Code.Overloaded, (await sentLate.WaitAsync(Wait.Limit)).Code);

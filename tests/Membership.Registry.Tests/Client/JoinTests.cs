@@ -97,7 +97,8 @@ public sealed class JoinTests
         (await entrance.As(before).RotateNodeKeyAsync(before.Id, after.Key)).Require();
         var key = (await entrance.As(after).WithIdempotencyKey("k").CreateJoinKeyAsync(network, new())).Require();
 
-        Assert.Equal(key with { Key = "" }, (await entrance.As(before).WithIdempotencyKey("k").CreateJoinKeyAsync(network, new())).Require());
+        var withoutSecret = key with { Key = "", ExpiresAt = null };
+        Assert.Equal(withoutSecret, (await entrance.As(before).WithIdempotencyKey("k").CreateJoinKeyAsync(network, new())).Require());
     }
 
     [Fact]
@@ -128,7 +129,7 @@ public sealed class JoinTests
         await using var host = await ReplicaHost.StartAsync();
         await using var entrance = await Entrance.OpenAsync(host, Way.Remote);
         var ((network, owner), guest) = (await entrance.CreateAsync(), await entrance.RegisterAsync());
-        (await entrance.Admin.SetMemberAsync(network, guest.Id, Role.Member)).Require();
+        (await entrance.Admin.SetMemberAsync(network, guest.Id, Role.Admin)).Require();
 
         var set = await entrance.Admin.SetMemberExpiryAsync(network, owner.Id, TimeSpan.FromSeconds(1));
         var seen = await host.Client().AdminAsync("watch", ("from_revision", set.Revision + 1), ("max", 10), ("wait_ms", 30_000));

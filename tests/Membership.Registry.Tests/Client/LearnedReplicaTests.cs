@@ -33,7 +33,7 @@ public sealed class LearnedReplicaTests
         await using var client = time.Connect(Clients.Options(named));
         Assert.Equal(Code.Ok, (await client.DeleteNetworkAsync(Clients.Ops)).Code);
         await named.DisposeAsync();
-        await RepeatUntilAsync(client, () => other.Requests.Count > 0);
+        _ = await RepeatUntilAsync(client, () => other.Requests.Count > 0);
 
         // The client asks for the addresses again after a minute. The other replica reports them, too.
         time.Advance(TimeSpan.FromMinutes(2));
@@ -77,7 +77,7 @@ public sealed class LearnedReplicaTests
             Assert.Equal(Code.Ok, (await client.DeleteNetworkAsync(Clients.Ops)).Code);
             Assert.Equal(learns, Asks(named.Requests[0]));
             await named.DisposeAsync();
-            await time.RunOutAsync(client, limited => limited.GetStatusAsync());
+            _ = await time.RunOutAsync(client, limited => limited.GetStatusAsync());
             Assert.Equal(Code.Unavailable, (await time.RunOutAsync(client, limited => limited.GetStatusAsync())).Code);
             if (!learns) Assert.Equal(Code.Unavailable, (await time.RunOutAsync(client, limited => limited.ListNetworksAsync())).Code);
         }

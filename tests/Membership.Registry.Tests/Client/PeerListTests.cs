@@ -148,7 +148,7 @@ public sealed class PeerListTests
     private static async Task<IMembership> FillAsync(ReplicaHost host, PublicKey first, int peers)
     {
         var (filler, change) = (new RegistryHandlers(host.Replica, new(), host.Secret).CreateClient(), new Transaction());
-        var network = change.CreateNetwork(new() { Creator = change.RegisterNode(first), Name = "ops" });
+        var network = change.CreateNetwork(new() { Creator = change.RegisterNode(first), Name = "ops", JoinRule = JoinRule.Open });
         for (var i = 0; i < peers; i++) change.JoinNetwork(change.RegisterNode(TestNode.NewKey().PublicKey), network);
         (await filler.RunTransactionAsync(change)).Require();
         return filler;

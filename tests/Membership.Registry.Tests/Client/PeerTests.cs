@@ -63,7 +63,7 @@ public sealed class PeerTests(SharedReplica shared)
         await EndsAsync(node => at.Admin.DeregisterNodeAsync(node), Code.StaleCredential, Code.UnknownSigner);
         await EndsAsync(_ => at.Admin.DeleteNetworkAsync(network), Code.NotAMember);
 
-        async Task EndsAsync(Func<NodeId, Task> change, params Code?[] codes)
+        async Task EndsAsync<T>(Func<NodeId, Task<ClientOutcome<T>>> change, params Code?[] codes)
         {
             var node = await at.RegisterAsync();
             (await at.Admin.JoinNetworkAsync(node.Id, network)).Require();
@@ -71,7 +71,7 @@ public sealed class PeerTests(SharedReplica shared)
             await using var changes = list.ReadChangesAsync().GetAsyncEnumerator();
             Assert.Equal(owner.Id, (await NextAsync(changes)).Added[0].Node);
 
-            await change(node.Id);
+            (await change(node.Id)).Require();
 
             Assert.Equal(owner.Id, (await NextAsync(changes)).Removed[0].Node);
             Assert.Contains((await Assert.ThrowsAsync<MembershipRequestException>(() => NextAsync(changes))).Code, codes);
@@ -98,7 +98,8 @@ public sealed class PeerTests(SharedReplica shared)
         var all = (await at.As(owner).GetPeersAsync(selection)).Require();
 
         Assert.Equal(5, all.Count(peer => peer is { IsTruncated: true, Values.Length: 3 }));
-        Assert.Equal(all[..2], (await at.Admin.ListPeersAsync(selection)).Require().Items.AsEnumerable());
+        Assert.Equal(all[..2], (await at.Admin.ListPeersAsync(selection, new() { Limit = 5 })).Require().Items.AsEnumerable());
+        Assert.Equal(all, (await at.Admin.ListPeersAsync(selection)).Require().Items.AsEnumerable());
         Assert.Equal(all, (await at.As(owner).WatchPeersAsync(selection).FirstAsync()).Peers.AsEnumerable());
     }
 
@@ -175,7 +176,7 @@ public sealed class PeerTests(SharedReplica shared)
     {
         await using var cluster = await Testing.MembershipTestCluster.StartAsync();
         var (reader, nodes) = (await cluster.AddReaderAsync(), await cluster.AddNodesAsync(2));
-        var network = (await cluster.Client.CreateNetworkAsync(new() { Creator = nodes[0], Name = "ops" })).Require().Network;
+        var network = (await cluster.Client.CreateNetworkAsync(new() { Creator = nodes[0], Name = "ops", JoinRule = JoinRule.Open })).Require().Network;
         var identity = ClientIdentity.Node(nodes[0], nodes[0].Key);
         await Wait.UntilAsync(() => cluster.Leader.Replica.State.FoundingId != 0, "the founding id, which a cursor covers");
         var first = await cluster.Followers[0].Client.As(identity).WatchPeersAsync(new(nodes[0])).FirstAsync();
@@ -190,7 +191,7 @@ public sealed class PeerTests(SharedReplica shared)
     {
         await using var cluster = await Testing.MembershipTestCluster.StartAsync();
         var nodes = await cluster.AddNodesAsync(4);
-        var network = (await cluster.Client.CreateNetworkAsync(new() { Creator = nodes[0], Name = "ops" })).Require().Network;
+        var network = (await cluster.Client.CreateNetworkAsync(new() { Creator = nodes[0], Name = "ops", JoinRule = JoinRule.Open })).Require().Network;
         (await cluster.Client.JoinNetworkAsync(nodes[1], network)).Require();
         await using RegistryServer first = Serve(0), second = Serve(1);
         await Task.WhenAll(first.StartAsync(), second.StartAsync());

@@ -89,8 +89,8 @@ public sealed class PeopleTests(SharedReplica shared)
         foreach (var id in new[] { $"{name}Ab", $"{name}aB" }) (await at.Admin.RegisterNodeAsync(TestNode.NewKey().PublicKey, id)).Require();
         var selection = new NodeSelection(ExternalId: $"{name}aB");
 
-        Assert.Equal(2, await at.Admin.EnumerateNodesAsync(selection).CountAsync());
-        Assert.Equal($"{name}aB", (await at.Admin.EnumerateNodesAsync(selection with { Exact = true }).SingleAsync()).ExternalId);
+        Assert.Equal(2, await at.Admin.EnumerateNodesAsync(selection with { Exact = false }).CountAsync());
+        Assert.Equal($"{name}aB", (await at.Admin.EnumerateNodesAsync(selection).SingleAsync()).ExternalId);
     }
 
     [Fact]

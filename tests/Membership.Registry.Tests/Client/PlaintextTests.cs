@@ -18,7 +18,7 @@ public sealed class PlaintextTests
             NetworkCommands.SetJoinRule.With((Clients.Ops, JoinRule.Token, token)),
             NetworkCommands.SetNetworkAdminToken.With((Clients.Ops, token)),
             NetworkCommands.CreateNetwork.With(new() { Creator = Clients.Alice, Name = "ops", JoinRule = JoinRule.Token, JoinToken = token }),
-            NetworkCommands.CreateNetwork.With(new() { Creator = Clients.Alice, Name = "ops", AdminToken = token }),
+            NetworkCommands.CreateNetwork.With(new() { Creator = Clients.Alice, Name = "ops", AdminToken = token, JoinRule = JoinRule.Open }),
             token is null ? JoinCommands.RequestJoin.With((Clients.Alice, Clients.Ops)) : JoinCommands.JoinWithKey.With((Clients.Alice, token)),
         ];
         foreach (var identity in new[] { ClientIdentity.Anonymous, ClientIdentity.Node(Clients.Alice, Clients.Key) })

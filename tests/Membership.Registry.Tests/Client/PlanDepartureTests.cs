@@ -92,7 +92,7 @@ public sealed class PlanDepartureTests : IAsyncLifetime
     [MemberData(nameof(Moments))]
     public async Task A_kicked_member_stops_the_plan(PlanStage stage, int stepsMax)
     {
-        _registry.Before(stage, 0, () => Admin.KickMemberAsync(Ops, Last));
+        _registry.Before(stage, 0, async () => (await Admin.KickMemberAsync(Ops, Last)).Require());
         await AssertStopsAsync($"member {Last} of network ops", Network("new"), stepsMax);
     }
 
@@ -104,7 +104,9 @@ public sealed class PlanDepartureTests : IAsyncLifetime
         _registry.Before(stage, 0, () => DeregisterAsync(Owner));
         var wanted = Network("new");
         wanted = wanted with { Members = [.. wanted.Members!.Select(member => member with { Role = member.Node == Last ? Role.Owner : null })] };
-        await AssertStopsAsync($"member {Owner} of network ops", wanted, stepsMax);
+
+        // The network passes to the registry, which is one of its settings.
+        await AssertStopsAsync("the settings of network ops", wanted, stepsMax);
     }
 
     [Theory]
@@ -113,7 +115,7 @@ public sealed class PlanDepartureTests : IAsyncLifetime
     public async Task A_skipped_first_step_still_guards_the_settings(int stepsMax)
     {
         _registry.Before(PlanStage.Writing, 0, () => DeregisterAsync(Nodes[1]));
-        _registry.Before(PlanStage.Writing, 1, () => Admin.SetPeerRulesAsync(Ops, new(new TagPair("new", "new"))));
+        _registry.Before(PlanStage.Writing, 1, async () => (await Admin.SetPeerRulesAsync(Ops, new(new TagPair("new", "new")))).Require());
 
         await AssertStopsAsync("settings of network ops", new("ops") { Members = [.. Network("new").Members!.Skip(1)] }, stepsMax);
 
@@ -127,7 +129,7 @@ public sealed class PlanDepartureTests : IAsyncLifetime
         var wanted = Network("new") with { PeerRules = new(new TagPair("new", "new")) };
         wanted = wanted with { Members = [.. wanted.Members!.Select(member => member.Node == Last ? member with { Role = Role.Admin } : member)] };
         var plan = await MembershipPlans.MakePlanAsync(_registry, [wanted], prune: false, stepsMax: 1, default);
-        _registry.Before(PlanStage.Writing, plan.Steps - 1, () => Admin.KickMemberAsync(Ops, Last));
+        _registry.Before(PlanStage.Writing, plan.Steps - 1, async () => (await Admin.KickMemberAsync(Ops, Last)).Require());
 
         var error = await Assert.ThrowsAsync<MembershipRequestException>(() => plan.ApplyInPartsAsync());
 
@@ -141,9 +143,11 @@ public sealed class PlanDepartureTests : IAsyncLifetime
     public async Task A_later_part_does_not_undo_an_edit(bool locksNetwork, string subject)
     {
         (await Admin.SetPeerRulesAsync(Ops, new(new TagPair("old", "old")))).Require();
-        _registry.Before(PlanStage.Writing, locksNetwork ? 1 : 3, () => locksNetwork
-            ? Admin.SetPeerRulesAsync(Ops, new())
-            : Admin.SetMemberTagsAsync(Ops, Last, ["blocked"]));
+        _registry.Before(PlanStage.Writing, locksNetwork ? 1 : 3, async () =>
+        {
+            if (locksNetwork) (await Admin.SetPeerRulesAsync(Ops, new())).Require();
+            else (await Admin.SetMemberTagsAsync(Ops, Last, ["blocked"])).Require();
+        });
 
         await AssertStopsAsync(subject, Network("new") with { PeerRules = new(new TagPair("new", "new")) }, stepsMax: 20);
 

@@ -57,7 +57,7 @@ public sealed class PlanPartTests : IAsyncLifetime
     [Fact]
     public async Task An_interruption_leaves_no_provisional_setting()
     {
-        await ApplyAsync(Network("ops", "*:* a a") with { MaxMembers = 2 });
+        await ApplyAsync(Network("ops", "*:* a a") with { MaxMembers = 2, Enterprise = false });
         NetworkDescription wanted = new("ops") { Description = "new", Members = [new(Nodes[2], Role.Owner), new(Nodes[1]) { IsSuspended = true }] };
         await new PartRecorder(Admin, Nodes).ApplyAsync([wanted], stepsMax: 1, interrupts: true);
         Assert.True(await Admin.ExportAsync() is [{ Enterprise: false, MaxMembers: 2, Description: "new" }]);

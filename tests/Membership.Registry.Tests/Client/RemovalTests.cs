@@ -18,7 +18,7 @@ public sealed class RemovalTests(SharedReplica shared)
         await using var cluster = await MembershipTestCluster.StartAsync(3);
         var admin = cluster.Followers[0].Client;
         var network = (await admin.CreateNetworkAsync(new() { Creator = await cluster.AddNodeAsync(), Name = "ops" })).Require().Network;
-        var key = (await admin.CreateJoinKeyAsync(network, new() { Enrols = true })).Require();
+        var key = (await admin.CreateJoinKeyAsync(network, new() { Enrols = true, Uses = NewJoinKey.Unlimited })).Require();
         var machine = cluster.NewKey();
 
         await DeregisterAsync((await admin.EnrolNodeAsync(machine, key.Key)).Require().Node);
@@ -48,7 +48,7 @@ public sealed class RemovalTests(SharedReplica shared)
     {
         await using var at = await Entrance.OpenAsync(shared.Host, way);
         var (network, owner) = await at.CreateAsync();
-        var key = (await at.Admin.CreateJoinKeyAsync(network, new() { MemberLifetime = TimeSpan.FromDays(1) })).Require().Key;
+        var key = (await at.Admin.CreateJoinKeyAsync(network, new() { MemberLifetime = TimeSpan.FromDays(1), Uses = NewJoinKey.Unlimited })).Require().Key;
         TestNode[] nodes = [await at.RegisterAsync(), await at.RegisterAsync(), await at.RegisterAsync()];
         var expiry = (await at.Admin.JoinWithKeyAsync(nodes[0].Id, key)).Require().ExpiresAt;
         (await at.As(nodes[0]).LeaveNetworkAsync(nodes[0].Id, network)).Require();
@@ -76,7 +76,7 @@ public sealed class RemovalTests(SharedReplica shared)
     {
         await using var at = await Entrance.OpenAsync(shared.Host, way);
         var (network, _) = await at.CreateAsync();
-        var key = (await at.Admin.CreateJoinKeyAsync(network, new() { Enrols = true })).Require().Key;
+        var key = (await at.Admin.CreateJoinKeyAsync(network, new() { Enrols = true, Uses = NewJoinKey.Unlimited })).Require().Key;
         using var machine = TestNode.NewKey();
 
         (await at.Admin.DeregisterNodeAsync(await EnrolAsync(), allowReturn: true)).Require();

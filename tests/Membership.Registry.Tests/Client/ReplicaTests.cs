@@ -69,16 +69,17 @@ public sealed class ReplicaTests(SharedReplica shared)
     {
         await using var served = await ServedReplica.StartAsync(shared.Host);
         var alice = await served.RegisterAsync();
-        var created = (Done<CreatedNetwork>)await served.Admin.CreateNetworkAsync(new() { Creator = alice.Id, Name = NewName() });
+        var network = new NewNetwork { Creator = alice.Id, Name = NewName(), JoinRule = JoinRule.Open, Enterprise = false };
+        var created = (Done<CreatedNetwork>)await served.Admin.CreateNetworkAsync(network);
         var left = (Done<NetworkId>)await served.As(alice).LeaveNetworkAsync(alice.Id, created.Answer.Network);
         var refused = await served.As(alice).LeaveNetworkAsync(alice.Id, created.Answer.Network);
         Assert.Equal(Code.NotAMember, refused.Code);
-        await served.As(alice).JoinNetworkAsync(alice.Id, created.Answer.Network);
+        (await served.As(alice).JoinNetworkAsync(alice.Id, created.Answer.Network)).Require();
         var (again, leftAgain) = (Assert.IsType<Done<CreatedNetwork>>(await served.Admin.RepeatAsync(created)), Assert.IsType<Done<NetworkId>>(await served.Admin.RepeatAsync(left)));
         Assert.Equal((created.Revision, created.Answer), (again.Revision, again.Answer));
         Assert.Equal(left.Revision, leftAgain.Revision);
         Assert.Equal(Code.NotAMember, (await served.Admin.RepeatAsync(refused)).Code);
-        Assert.Equal(Role.Owner, (await served.As(alice).GetMemberRoleAsync(created.Answer.Network, alice.Id)).Require().Role);
+        Assert.Equal(Role.Member, (await served.As(alice).GetMemberRoleAsync(created.Answer.Network, alice.Id)).Require().Role);
     }
 
     [Fact]
@@ -87,7 +88,7 @@ public sealed class ReplicaTests(SharedReplica shared)
         await using var served = await ServedReplica.StartAsync(shared.Host);
         const int Count = 1_500;
         var owner = await served.RegisterAsync();
-        var network = (await served.Admin.CreateNetworkAsync(new() { Creator = owner.Id, Name = NewName() })).Require().Network;
+        var network = (await served.Admin.CreateNetworkAsync(new() { Creator = owner.Id, Name = NewName(), JoinRule = JoinRule.Open })).Require().Network;
         var nodes = await Task.WhenAll(Enumerable.Range(0, Count).Select(async _ =>
         {
             using var key = TestNode.NewKey();
@@ -113,7 +114,7 @@ public sealed class ReplicaTests(SharedReplica shared)
     {
         await using var served = await ServedReplica.StartAsync(shared.Host);
         var owner = await served.RegisterAsync();
-        var network = (await served.Admin.CreateNetworkAsync(new() { Creator = owner.Id, Name = NewName(), Enterprise = true })).Require().Network;
+        var network = (await served.Admin.CreateNetworkAsync(new() { Creator = owner.Id, Name = NewName(), JoinRule = JoinRule.Open })).Require().Network;
         PreAssignment[] roles = [.. Enumerable.Range(0, 10_000).Select(i => new PreAssignment($"{i:d5}".PadLeft(256, 'x'), Role.Member))];
         await using var client = served.Connect(RegistryClient.AdminToken);
         Assert.Equal(10_000u, (await client.SetRbacPreassignmentsAsync(network, roles)).Require().Count);

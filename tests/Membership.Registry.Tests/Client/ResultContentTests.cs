@@ -83,7 +83,7 @@ public sealed class ResultContentTests
     {
         await using var cluster = await MembershipTestCluster.StartAsync(3);
         var (leader, follower, node) = (cluster.Leader.Client, cluster.Followers[0].Client, (await cluster.AddNodeAsync()).Id);
-        var network = (await leader.CreateNetworkAsync(new() { Creator = node, Name = "ops" })).Require().Network;
+        var network = (await leader.CreateNetworkAsync(new() { Creator = node, Name = "ops", JoinRule = JoinRule.Open })).Require().Network;
         var tagged = await leader.SetMemberTagsAsync(network, node, ["web"]);
 
         Assert.Equal(await leader.GetNodeAsync(node), await follower.GetNodeAsync(node));
@@ -126,9 +126,10 @@ public sealed class ResultContentTests
         : type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly).Concat(FieldsOf(type.BaseType));
 
     // An outcome ignores its age, and only a real write has a request id. Explicit fields hold caches and properties that are documented as ignored.
-    // An event stays equal whichever network's watch delivers it.
+    // An event stays equal whichever network's watch delivers it. A NotAList property is always null.
     private static bool IsCompared(FieldInfo field) => field.IsDefined(typeof(CompilerGeneratedAttribute))
         && DefinitionOf(field.DeclaringType) != typeof(ClientOutcome<>)
+        && field.FieldType != typeof(PeerRules.NotAList)
         && field.FieldType.Name != "WatchedNetwork";
 
     // Fills every field from the seed. Two examples never share a collection, so comparing references fails.

@@ -86,7 +86,7 @@ public sealed class SessionTests
         await using var replica = ScriptedReplica.Start(r => r.Ok("\"network_id\":7"));
         await using var client = new MembershipClient(
             Clients.Options(replica) with { OutcomesKept = 0 }, ClientIdentity.Node(Clients.Alice, Clients.Key));
-        for (var i = 0; i < 3; i++) await client.DeleteNetworkAsync(Clients.Ops);
+        for (var i = 0; i < 3; i++) _ = await client.DeleteNetworkAsync(Clients.Ops);
         Assert.Equal([null, "0000000000000001", "0000000000000002"], replica.Requests.Select(r => r.Word("settled")));
         Assert.All(replica.Requests, r => Assert.Equal(r.Word("settled") is { } s ? ulong.Parse(s, NumberStyles.HexNumber, null) : null, r.Read().Settled));
     }

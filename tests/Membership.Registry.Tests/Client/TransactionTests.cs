@@ -35,7 +35,7 @@ public sealed class TransactionTests(SharedReplica shared)
         await using var at = await Entrance.OpenAsync(shared.Host, way);
         var (name, all) = (Entrance.NewName(), new Transaction());
         var owner = all.RegisterNode(TestNode.NewKey().PublicKey);
-        all.SetMemberTags(all.CreateNetwork(new() { Creator = owner, Name = name }), owner, ["Not A Tag"]);
+        all.SetMemberTags(all.CreateNetwork(new() { Creator = owner, Name = name, JoinRule = JoinRule.Open }), owner, ["Not A Tag"]);
 
         var rejected = Assert.IsType<Rejected<TransactionResult>>(await at.Admin.RunTransactionAsync(all));
 

@@ -131,15 +131,16 @@ public sealed class WatchTests(SharedReplica shared)
     {
         var (owner, second, third) = (await _client.RegisterAsync(), await _client.RegisterAsync(), await _client.RegisterAsync());
         var nets = new List<int>();
-        for (var i = 0; i < 3; i++) nets.Add(await _client.CreateAsync(owner));
+        for (var i = 0; i < 3; i++) nets.Add(await _client.CreateAsync(owner, ("enterprise", true)));
         foreach (var net in nets)
         {
             Ok(await _client.SignedAsync(second, "join_network", ("node_id", second.Id), ("network_id", net)));
             Ok(await _client.SignedAsync(third, "join_network", ("node_id", third.Id), ("network_id", net)));
+            Ok(await _client.AdminAsync("set_member", ("network_id", net), ("target_node_id", second.Id), ("role", "admin")));
         }
 
         // The first two nodes own three networks when they deregister. Each time, one revision has seven events: one for the node, three for its networks
-        // and three for their new owners. The last node has no successors, so its revision has four events.
+        // and three for their new owners. The last node is a plain member, so its revision has four events.
         var from = Next;
         Ok(await _client.AdminAsync("deregister_node", ("node_id", owner.Id)));
         Ok(await _client.AdminAsync("deregister_node", ("node_id", second.Id)));
@@ -220,7 +221,7 @@ public sealed class WatchTests(SharedReplica shared)
         string[] two = ["task_exec.changed", "network.renamed"], unknown = ["network.exploded"];
         Assert.Equal("task_exec.changed network.renamed", await HeardAsync(("actions", two)));
         Assert.Equal("network.renamed", await HeardAsync(("network_id", net), ("actions", two)));
-        Assert.Equal("", await HeardAsync(("actions", unknown)));
+        Refused(Code.InvalidArgument, await socket.AskAsync(Poll(from, waitMs: 0, fields: [("actions", unknown)])));
     }
 
     [Theory]

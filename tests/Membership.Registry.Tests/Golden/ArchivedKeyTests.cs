@@ -18,7 +18,7 @@ public sealed class ArchivedKeyTests : IDisposable
 
     private static readonly Dictionary<string, Mutation> Proposed = new()
     {
-        ["once.create_network"] = new CreateNetwork { Creator = new(1), Name = "once" },
+        ["once.create_network"] = new CreateNetwork { Creator = new(1), Name = "once", JoinRule = JoinRule.Open, Enterprise = false },
         ["once.set_member_tags"] = new SetMemberTags(new(2), new(2), ["once"]) { AuditReason = "größe" },
     };
 

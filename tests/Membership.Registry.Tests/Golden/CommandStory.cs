@@ -23,6 +23,7 @@ internal sealed class CommandStory(MembershipClient admin, bool signs)
     private static readonly NodeId Alice = new(1), Bob = new(2), Carol = new(3), Dave = new(4);
     private static readonly NetworkId Plain = new(1), Garden = new(2), Short = new(3);
     private static readonly RuleSet Rules = new(3, new("24h", 86_400_000_000_000), 1, 2, PruneBy.Age, FillHow.Random, new("1h", 3_600_000_000_000));
+    private static readonly NewJoinKey UnlimitedKey = new() { Uses = NewJoinKey.Unlimited, Expiry = Expiry.Never };
     private static readonly NodeKey[] Keys = [.. Enumerable.Range(0, 8).Select(i => NodeKey.FromSeed(Enumerable.Repeat((byte)i, 32).ToArray()))];
 
     /// <summary>The time of the story.</summary>
@@ -104,10 +105,11 @@ internal sealed class CommandStory(MembershipClient admin, bool signs)
     /// <summary>Makes the changes of later releases. They come last, because the answers to queries have revisions.</summary>
     public async Task ChangeMoreAsync()
     {
-        var key = await ChangeAsync("create_join_key.enrols", c => c.CreateJoinKeyAsync(Plain, new() { Enrols = true, NodeLifetime = TimeSpan.FromDays(1) }));
-        var enrolled = await ChangeAsync("enrol_node", c => c.EnrolNodeAsync(Keys[7], key!.Require().Key));
+        var key = await ChangeAsync(
+            "create_join_key.enrols", c => c.CreateJoinKeyAsync(Plain, UnlimitedKey with { Enrols = true, NodeLifetime = TimeSpan.FromDays(1) }));
+        var enrolled = await ChangeAsync("enrol_node", c => c.EnrolNodeAsync(Keys[7], key!.Key));
         await ChangeAsync("kick_member.removal", c => c.KickMemberAsync(Plain, Dave));
-        await ChangeAsync("deregister_node.allow_return", c => c.DeregisterNodeAsync(enrolled!.Require().Node, allowReturn: true));
+        await ChangeAsync("deregister_node.allow_return", c => c.DeregisterNodeAsync(enrolled!.Node, allowReturn: true));
         await ChangeAsync("lift_removal", c => c.LiftRemovalAsync(Plain, Keys[7].PublicKey));
         await ChangeAsync("set_peer_rules.nobody", c => c.SetPeerRulesAsync(Garden, PeerRules.Nobody));
         await ChangeAsync("set_peer_rules", c => As(c, Bob).SetPeerRulesAsync(Garden, new(new TagPair("c", "*"), new TagPair("a", "b"))));
@@ -130,6 +132,8 @@ internal sealed class CommandStory(MembershipClient admin, bool signs)
         await WatchAsync("watch_peers.self", c => c.WatchPeersAsync(new(Bob) { Network = Garden, Values = ["address"], IncludeSelf = true }));
     }
 
+    private static NewNetwork OpenNetwork(string name) => new() { Creator = Alice, Name = name, JoinRule = JoinRule.Open, Enterprise = false };
+
     private async Task NodesAsync()
     {
         await ChangeAsync("register_node", c => c.RegisterNodeAsync(Keys[1].PublicKey));
@@ -148,13 +152,13 @@ internal sealed class CommandStory(MembershipClient admin, bool signs)
 
     private async Task NetworksAsync()
     {
-        await ChangeAsync("create_network.least", c => c.CreateNetworkAsync(new() { Creator = Alice, Name = "plain" }));
+        await ChangeAsync("create_network.least", c => c.CreateNetworkAsync(OpenNetwork("plain")));
         await ChangeAsync("create_network.most", c => c.CreateNetworkAsync(new()
         {
             Creator = Alice, Name = "park", JoinRule = JoinRule.Token, JoinToken = "first", AdminToken = "net", Enterprise = true, Rules = Rules, ExprPolicy = Policy,
         }));
-        await ChangeAsync("create_network.short", c => c.CreateNetworkAsync(new() { Creator = Alice, Name = "short" }));
-        await ChangeAsync("create_network.taken", c => c.CreateNetworkAsync(new() { Creator = Alice, Name = "short" }), Code.NameTaken);
+        await ChangeAsync("create_network.short", c => c.CreateNetworkAsync(OpenNetwork("short")));
+        await ChangeAsync("create_network.taken", c => c.CreateNetworkAsync(OpenNetwork("short")), Code.NameTaken);
         await ChangeAsync("rename_network", c => As(c, Alice).WithAuditReason(Text).RenameNetworkAsync(Garden, "garden"));
         await ChangeAsync("set_network_enterprise", c => c.SetNetworkEnterpriseAsync(Plain, true));
         await ChangeAsync("set_join_rule.token", c => c.SetJoinRuleAsync(Garden, JoinRule.Token, Text));
@@ -205,11 +209,11 @@ internal sealed class CommandStory(MembershipClient admin, bool signs)
         await ChangeAsync("request_join.again", c => As(c, Bob).RequestJoinAsync(Bob, Plain));
         await ChangeAsync("decide_join_request", c => c.DecideJoinRequestAsync(Plain, Bob, approve: true));
         await ChangeAsync("request_join.kept", c => As(c, Carol).RequestJoinAsync(Carol, Plain));
-        var least = await ChangeAsync("create_join_key.least", c => c.CreateJoinKeyAsync(Plain, new()));
+        var least = await ChangeAsync("create_join_key.least", c => c.CreateJoinKeyAsync(Plain, UnlimitedKey));
         var most = await ChangeAsync("create_join_key.most", c => c.CreateJoinKeyAsync(
             Plain, new() { Expiry = Time.AddDays(20), Label = Text, MemberLifetime = TimeSpan.FromDays(10), Tags = ["guest"], Uses = 5 }));
-        await ChangeAsync("revoke_join_key", c => c.RevokeJoinKeyAsync(Plain, least!.Require().KeyId));
-        await ChangeAsync("join_with_key", c => As(c, Dave).JoinWithKeyAsync(Dave, most!.Require().Key!));
+        await ChangeAsync("revoke_join_key", c => c.RevokeJoinKeyAsync(Plain, least!.KeyId));
+        await ChangeAsync("join_with_key", c => As(c, Dave).JoinWithKeyAsync(Dave, most!.Key!));
         await ChangeAsync("rotate_signing_key", c => c.RotateSigningKeyAsync());
         await ChangeAsync("rotate_signing_key.revoke", c => c.RotateSigningKeyAsync(revoke: true));
     }
@@ -228,8 +232,8 @@ internal sealed class CommandStory(MembershipClient admin, bool signs)
         var transaction = new Transaction()
             .Require(Condition.Exists(Garden, "note")).Require(Condition.Absent(Scope.Cluster, "note")).Require(Condition.UnchangedSince(60, Bob));
         var node = transaction.RegisterNode(Keys[5].PublicKey, "eve@example");
-        var network = transaction.CreateNetwork(new() { Creator = node, Name = "joint", Enterprise = true });
-        transaction.JoinNetwork(Bob, network).SetMemberTags(network, Bob, ["a"]).CreateJoinKey(network, new()).SetValue(network, "note", Text);
+        var network = transaction.CreateNetwork(new() { Creator = node, Name = "joint", JoinRule = JoinRule.Open });
+        transaction.JoinNetwork(Bob, network).SetMemberTags(network, Bob, ["a"]).CreateJoinKey(network, UnlimitedKey).SetValue(network, "note", Text);
         await ChangeAsync("run_transaction", c => c.RunTransactionAsync(transaction));
         await ChangeAsync(
             "run_transaction.failed", c => c.RunTransactionAsync(new Transaction().Require(Condition.LeaderTerm(99)).DeleteNetwork(Plain)), Code.ConditionFailed);
@@ -245,13 +249,13 @@ internal sealed class CommandStory(MembershipClient admin, bool signs)
 
     private MembershipClient As(MembershipClient client, NodeId node) => client.As(signs ? ClientIdentity.Node(node, Keys[node.Value]) : Actor.ForNode(node));
 
-    private async Task<ClientOutcome<T>?> ChangeAsync<T>(string name, Func<MembershipClient, Task<ClientOutcome<T>>> call, Code expected = Code.Ok)
+    private async Task<T?> ChangeAsync<T>(string name, Func<MembershipClient, Task<ClientOutcome<T>>> call, Code expected = Code.Ok)
     {
-        if (!Includes(name)) return null;
+        if (!Includes(name)) return default;
         Calls.Add(name, call);
-        var outcome = await AskAsync(name, client => call(client.WithIdempotencyKey(name)), expected);
-        Revisions.Add(name, outcome is Done<T> done ? done.Revision : 0);
-        return outcome;
+        var outcome = await CallAsync(name, client => call(client.WithIdempotencyKey(name)), expected);
+        Revisions.Add(name, outcome.Revision);
+        return outcome is Done<T> done ? done.Answer : default;
     }
 
     private Task WatchAsync<T>(string name, Func<MembershipClient, IAsyncEnumerable<T>> watch)
@@ -261,7 +265,10 @@ internal sealed class CommandStory(MembershipClient admin, bool signs)
         return Calls[name](admin);
     }
 
-    private async Task<ClientOutcome<T>> AskAsync<T>(string name, Func<MembershipClient, Task<ClientOutcome<T>>> call, Code expected = Code.Ok)
+    private async Task AskAsync<T>(string name, Func<MembershipClient, Task<ClientOutcome<T>>> call, Code expected = Code.Ok) =>
+        _ = await CallAsync(name, call, expected);
+
+    private async Task<ClientOutcome<T>> CallAsync<T>(string name, Func<MembershipClient, Task<ClientOutcome<T>>> call, Code expected)
     {
         Step = name;
         Calls.TryAdd(name, call);

@@ -14,13 +14,14 @@ public sealed class ClosedNetworkTests(SharedReplica shared)
     private const string Create = """ "type":"create_network","node_id":1,"name":"ops" """;
 
     [Theory]
-    [InlineData($$"""{{{Create}},"token":"sesame"}""", "token")]
+    [InlineData($$"""{{{Create}},"token":"sesame"}""", "join_rule")]
+    [InlineData($$"""{{{Create}},"join_rule":"invite","enterprise":true,"token":"sesame"}""", "token")]
     [InlineData($$"""{{{Create}},"join_rule":"open","token":"sesame"}""", "token")]
     [InlineData("""{"type":"set_join_rule","network_id":1,"join_rule":"open","token":"sesame"}""", "token")]
     [InlineData($$"""{{{Create}},"joinRule":"token"}""", "joinRule")]
     [InlineData($$"""{{{Create}},"JOIN-RULE":"invite"}""", "JOIN-RULE")]
     [InlineData($$"""{{{Create}},"networkAdminToken":"sesame"}""", "networkAdminToken")]
-    [InlineData($$"""{{{Create}},"rules":{"links":1,"cycle":"1h","pruneBy":"age"} }""", "rules.pruneBy")]
+    [InlineData($$"""{{{Create}},"join_rule":"open","rules":{"links":1,"cycle":"1h","pruneBy":"age"} }""", "rules.pruneBy")]
     [InlineData("""{"type":"list_networks","adminToken":"sesame"}""", "adminToken")]
     [InlineData("""{"type":"set_rbac_preassignments","network_id":1,"roles":[{"external_id":"a","externalId":"b","role":"admin"}]}""", "roles.externalId")]
     public void A_field_without_an_effect_is_refused_by_name_except_for_stock_clients(string request, string field)
@@ -65,7 +66,8 @@ public sealed class ClosedNetworkTests(SharedReplica shared)
             options.BePilotCompatible();
             options.AdminTokens.Add(AdminToken);
         });
-        using var body = new StringContent($$"""{{{Create}},"token":"sesame","admin_token":"{{AdminToken}}"}""", Encoding.UTF8, "application/json");
+        using var body = new StringContent(
+            $$"""{{{Create}},"join_rule":"open","token":"sesame","admin_token":"{{AdminToken}}"}""", Encoding.UTF8, "application/json");
         using var answer = await application.Http.PostAsync(new Uri("/v1/create_network", UriKind.Relative), body);
         Assert.Equal(HttpStatusCode.BadRequest, answer.StatusCode);
         Assert.Contains("set join_rule to token", await answer.Content.ReadAsStringAsync(), StringComparison.Ordinal);

@@ -9,6 +9,9 @@ public sealed class ClosedPastTests(SharedReplica shared)
     private const string Token = "a-token-to-join";
     private readonly RegistryClient _client = shared.Host.Client();
 
+    // Other tests of the shared replica can leave a gap in its earlier events.
+    private readonly ulong _start = shared.Host.Replica.State.Revision + 1;
+
     [Fact]
     public async Task A_network_that_opens_shows_only_later_events()
     {
@@ -95,7 +98,7 @@ public sealed class ClosedPastTests(SharedReplica shared)
         Refused(Code.NotInviteNetwork, await InviteAsync(enterprise, owner, stranger));
     }
 
-    private static (string Name, object? Value)[] Watched(int network) => [("from_revision", 1), ("network_id", network), ("max", 1000), ("wait_ms", 0)];
+    private (string Name, object? Value)[] Watched(int network) => [("from_revision", _start), ("network_id", network), ("max", 1000), ("wait_ms", 0)];
 
     private async Task<(TestNode Owner, int Network)> CreateClosedAsync()
     {

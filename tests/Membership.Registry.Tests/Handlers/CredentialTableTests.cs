@@ -86,7 +86,7 @@ public sealed class CredentialTableTests
         get_member_tags         network_not_found  network_not_found
         get_network_policy      network_not_found  network_not_found
         get_expr_policy         network_not_found  network_not_found
-        get_node                ok                 ok
+        get_node                node_not_found     node_not_found
         poll_invites            signature_required not_authorized
         list_invites            signature_required network_not_found
         get_rbac_preassignments admin_required     admin_required

@@ -228,7 +228,7 @@ public sealed class DeliberateDifferencesTests(SharedReplica shared)
     {
         var (owner, member) = (await _client.RegisterAsync(), await _client.RegisterAsync());
         var isInvite = fields.Contains(("join_rule", "invite"));
-        var net = await _client.CreateAsync(owner, [("enterprise", true), ("join_rule", isInvite ? "invite" : "token"), ("token", "t"),
+        var net = await _client.CreateAsync(owner, [("enterprise", true), ("join_rule", isInvite ? "invite" : "token"), ("token", isInvite ? null : "t"),
             .. fields.Where(f => f.Name != "join_rule")]);
         if (!isInvite) Ok(await _client.SignedAsync(member, "join_network", ("node_id", member.Id), ("network_id", net), ("token", "t")));
         return (net, owner, member);

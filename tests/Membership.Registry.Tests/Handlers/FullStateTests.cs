@@ -15,7 +15,7 @@ public sealed class FullStateTests
             3, new() { ConfigureReplica = options => options.StateBytesMax = options.ReplicaId == (lowest ??= options.ReplicaId) ? 1 << 20 : 8 << 20 });
         await Wait.UntilAsync(() => cluster.Leader.Replica.Engine.Store.Summary.Limit.BytesMax == 1 << 20, "the limit");
         var (node, text) = (await cluster.AddNodeAsync(), new string('x', 60_000));
-        for (var i = 0; i < 20; i++) await cluster.Client.SetValueAsync(node.Id, $"v{i}", text);
+        for (var i = 0; i < 20; i++) _ = await cluster.Client.SetValueAsync(node.Id, $"v{i}", text);
 
         // A replica does not wait long for the other voters.
         await Wait.ForAsync(

@@ -41,7 +41,7 @@ public sealed class GuardTests(SharedReplica shared)
         var listed = (await _client.AdminAsync("list_join_keys", ("network_id", network))).Fields.GetProperty("keys")[0];
         Assert.Equal((listed.GetProperty("expires_at").GetUInt64(), 2UL, 60UL), (key.Number("expires_at") ?? 0, key.Number("uses") ?? 0, key.Number("member_lifetime_s") ?? 0));
 
-        var unlimited = Ok(await _client.AdminAsync("create_join_key", ("network_id", network)));
+        var unlimited = Ok(await _client.AdminAsync("create_join_key", ("network_id", network), ("expires_in_s", 0), ("uses", 0)));
         Assert.Null(unlimited.Number("expires_at"));
         Assert.Equal(0UL, unlimited.Number("uses"));
     }

@@ -77,11 +77,11 @@ internal sealed class RegistryClient(ReplicaHost host, RegistryHandlers handlers
         return new(new((uint)answer.Number("node_id")!), key);
     }
 
-    /// <summary>Creates a network with the given owner.</summary>
+    /// <summary>Creates a network with the given owner. It is open, unless the fields have another join rule.</summary>
     public async Task<int> CreateAsync(TestNode owner, params (string Name, object? Value)[] fields)
     {
         var name = $"net-{RandomNumberGenerator.GetHexString(12, lowercase: true)}";
-        var answer = Ok(await AdminAsync("create_network", [("node_id", owner.Id), ("name", name), .. fields]));
+        var answer = Ok(await AdminAsync("create_network", [("node_id", owner.Id), ("name", name), ("join_rule", "open"), .. fields]));
         return (int)answer.Number("network_id")!;
     }
 

@@ -87,9 +87,10 @@ public sealed class RepairedBehaviourTests(SharedReplica shared)
 
         Ok(await _client.AdminAsync("set_network_enterprise", ("network_id", net), ("enterprise", false)));
         Ok(await LeaveAsync(net, third));
-        Assert.Equal("owner", await RoleAsync(net, second));
+        Assert.Equal("member", await RoleAsync(net, second));
         Ok(await LeaveAsync(net, second));
-        Assert.Equal("owner", await RoleAsync(net, await _client.JoinAsync(net)));
+        Assert.Equal("member", await RoleAsync(net, await _client.JoinAsync(net)));
+        Assert.True(Ok(await _client.AdminAsync("get_network", ("network_id", net))).Flag("owned_by_registry"));
     }
 
     [Difference("Unknown join rules and empty join tokens are accepted")]
@@ -103,7 +104,7 @@ public sealed class RepairedBehaviourTests(SharedReplica shared)
         Ok(await CreateAsync(("join_rule", "token"), ("token", "t")));
 
         Task<Answer> CreateAsync(params (string, object?)[] fields) =>
-            _client.AdminAsync("create_network", [("node_id", owner.Id), ("name", $"of-{owner.Id}"), .. fields]);
+            _client.AdminAsync("create_network", [("node_id", owner.Id), ("name", $"of-{owner.Id}"), ("join_rule", "open"), .. fields]);
     }
 
     [Difference("A member's tags are kept after it leaves, expired invites count, and a demoted member's invites stay")]
@@ -202,7 +203,7 @@ public sealed class RepairedBehaviourTests(SharedReplica shared)
         var client = host.Client();
         var owner = await client.RegisterAsync();
         for (var id = 1; id <= 3; id++) Assert.Equal(id, await client.CreateAsync(owner));
-        Refused(Code.IdSpaceExhausted, await client.AdminAsync("create_network", ("node_id", owner.Id), ("name", "too-many")));
+        Refused(Code.IdSpaceExhausted, await client.AdminAsync("create_network", ("node_id", owner.Id), ("name", "too-many"), ("join_rule", "open")));
         foreach (var id in new[] { 3, 1 }) Ok(await client.SignedAsync(owner, "delete_network", ("network_id", id)));
         Assert.Equal(3, await client.CreateAsync(owner));
         Assert.Equal(1, await client.CreateAsync(owner));

@@ -51,7 +51,8 @@ public sealed class RepetitionTests(SharedReplica shared)
     {
         var net = new NetworkId((ushort)await _client.CreateAsync(await _client.RegisterAsync()));
         Assert.True((await _host.Replica.ProposeOnceAsync(_key, new CreateJoinKey(net, 7, _host.Secret.MakeVerifier("own")), Actor.Admin())).IsOk);
-        Assert.Equal(new(net, 7, ""), (await Once.CreateJoinKeyAsync(net, new())).Require());
+        var repeated = (await Once.CreateJoinKeyAsync(net, new())).Require();
+        Assert.Equal((net, 7u, ""), (repeated.Network, repeated.KeyId, repeated.Key));
     }
 
     [Theory]

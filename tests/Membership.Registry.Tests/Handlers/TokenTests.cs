@@ -165,7 +165,7 @@ public sealed class TokenTests(SharedReplica shared)
             Fields("join_network", ("node_id", node.Id), ("network_id", 65_000), ("token", "t")).ToJsonString(),
             Fields("set_join_rule", ("network_id", 65_000), ("join_rule", "token"), ("token", "t")).ToJsonString(),
             Fields("set_network_admin_token", ("network_id", 65_000), ("network_admin_token", "t")).ToJsonString(),
-            Fields("create_network", ("node_id", node.Id), ("name", "x"), ("network_admin_token", "t")).ToJsonString(),
+            Fields("create_network", ("node_id", node.Id), ("name", "x"), ("join_rule", "open"), ("network_admin_token", "t")).ToJsonString(),
         ];
         foreach (var request in requests)
         {

@@ -76,7 +76,7 @@ public sealed class TwoSecretsTests : IDisposable
     {
         var maker = With(areNew ? _switched : _added);
         var net = await maker.CreateAsync(await maker.RegisterAsync(), ("join_rule", "token"), ("token", "sesame"), ("network_admin_token", "manager"));
-        var key = Ok(await maker.AdminAsync("create_join_key", ("network_id", net))).Fields.GetProperty("key").GetString();
+        var key = Ok(await maker.AdminAsync("create_join_key", ("network_id", net), ("uses", 0))).Fields.GetProperty("key").GetString();
         foreach (var secret in new[] { _added, _switched, _retired })
         {
             var (client, isValid) = (With(secret), areNew || secret != _retired);

@@ -35,7 +35,7 @@ internal sealed class SignedThings : IDisposable
         }
 
         Keep(KeyOf(200));
-        World.Change($$"""{"type":"create_network","node_id":1,"name":"one","network_admin_token":"{{NetworkToken}}"}""");
+        World.Change($$"""{"type":"create_network","node_id":1,"name":"one","join_rule":"open","network_admin_token":"{{NetworkToken}}"}""");
         World.Change("""{"type":"create_network","node_id":1,"name":"two","join_rule":"token","token":"t"}""");
     }
 

@@ -59,7 +59,7 @@ public sealed class MembershipJsonConverterTests
             {"id":1,"name":"ops","joinRule":"invite","enterprise":true,"createdAt":5,"members":2,
             "policy":{"maxMembers":0,"allowedPorts":[],"description":""},
             "rules":{"links":4,"cycle":"24h","prune":1,"fill":1,"prune_by":"score"},"hasExprPolicy":false,"joinTokenSetBy":null,"adminTokenSetBy":null,
-            "peerRules":["*:*"]}
+            "peerRules":["*:*"],"isOwnedByRegistry":false}
             """.ReplaceLineEndings(""),
             new NetworkAnswer(new(1), "ops", JoinRule.Invite, true, 5, 2, NetworkPolicy.None, Rules, false));
         AssertJson("""{"items":[{"network":1,"inviter":7,"createdAt":5}],"next":1}""", new Page<InboxAnswer, NetworkId>([new(new(1), new(7), 5)], new(1)));

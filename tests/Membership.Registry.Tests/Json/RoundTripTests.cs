@@ -32,11 +32,11 @@ public sealed class RoundTripTests
     }
 
     [Theory]
-    [InlineData(typeof(PeerRules))]
-    [InlineData(typeof(ValueContent))]
-    [InlineData(typeof(PageCursor))]
-    public void A_controller_still_reads_these_types_from_the_body(Type type) =>
-        Assert.True(new EmptyModelMetadataProvider().GetMetadataForType(type).IsComplexType);
+    [InlineData(typeof(PeerRules), false)]
+    [InlineData(typeof(ValueContent), false)]
+    [InlineData(typeof(PageCursor), true)]
+    public void A_controller_infers_the_body_only_for_types_that_do_not_bind_from_strings(Type type, bool isFromBody) =>
+        Assert.Equal(isFromBody, new EmptyModelMetadataProvider().GetMetadataForType(type).IsComplexType);
 
     // Version 1.0.0 writes a cursor as an empty object, and can read only objects.
     [Fact]
@@ -122,10 +122,6 @@ public sealed class RoundTripTests
         _ = JsonSerializer.Deserialize(json, type, Plain);
         if (value is ValueContent content) json = JsonSerializer.Serialize(Encoding.UTF8.GetString(content.Bytes.Span));
         using var file = new MemoryStream(Encoding.UTF8.GetBytes($$"""{"value":{{json}}}"""));
-        var section = new ConfigurationBuilder().AddJsonStream(file).Build().GetSection("value");
-
-        // The binder cannot fill these types, and says so only with the option that expiry.md asks for.
-        var isUnsupported = type == typeof(PeerSelection) || type == typeof(ValueContent);
-        return section.Get(type, options => options.ErrorOnUnknownConfiguration = isUnsupported);
+        return new ConfigurationBuilder().AddJsonStream(file).Build().GetSection("value").Get(type);
     }
 }

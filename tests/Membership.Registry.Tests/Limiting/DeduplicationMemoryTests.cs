@@ -31,7 +31,8 @@ public sealed class DeduplicationMemoryTests : IAsyncLifetime
     public async Task Renewals_through_several_hosts_store_nothing_per_node()
     {
         var nodes = await RegisterAsync(200);
-        await Task.WhenAll(nodes.Select(node => _served.Admin.SetNodeEphemeralAsync(node.Id, TimeSpan.FromHours(1))));
+        var leased = await Task.WhenAll(nodes.Select(node => _served.Admin.SetNodeEphemeralAsync(node.Id, TimeSpan.FromHours(1))));
+        Assert.All(leased, outcome => outcome.Require());
         MembershipClient[] hosts = [NewHost(), NewHost(), NewHost().WithAuditReason("")];
         var (bytes, sessions) = (State.Bytes, _host.Replica.State.Counts.Sessions);
 

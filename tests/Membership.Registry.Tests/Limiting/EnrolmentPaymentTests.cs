@@ -35,7 +35,7 @@ public sealed class EnrolmentPaymentTests(SharedReplica shared) : IAsyncLifetime
             add: services => services.AddSingleton<TimeProvider>(_time));
         var admin = shared.Host.Client();
         var network = await admin.CreateAsync(await admin.RegisterAsync());
-        _joinKey = RegistryClient.Ok(await admin.AdminAsync("create_join_key", ("network_id", network), ("enrols", true))).Text("key")!;
+        _joinKey = RegistryClient.Ok(await admin.AdminAsync("create_join_key", ("network_id", network), ("enrols", true), ("uses", 0))).Text("key")!;
     }
 
     public Task DisposeAsync() => _app.DisposeAsync().AsTask();

@@ -429,7 +429,7 @@ public sealed class LimitTableTests(SharedReplica shared)
     private async Task<string> CreateEnrollingKeyAsync()
     {
         var network = await _client.CreateAsync(await _client.RegisterAsync());
-        return Ok(await _client.AdminAsync("create_join_key", ("network_id", network), ("enrols", true))).Text("key")!;
+        return Ok(await _client.AdminAsync("create_join_key", ("network_id", network), ("enrols", true), ("uses", 0))).Text("key")!;
     }
 
     private async Task NodeIsSlowedAsync(Entrance at)

@@ -25,7 +25,8 @@ internal sealed class OrdinaryDay : IAsyncDisposable
     private const string TenantToken = "the-token-of-the-second-tenant";
 
     private static readonly TimeSpan Step = TimeSpan.FromSeconds(10);
-    private static readonly NewJoinKey FleetKey = new() { Enrols = true, NodeLifetime = TimeSpan.FromMinutes(5), Tags = ["staff"] };
+    private static readonly NewJoinKey FleetKey =
+        new() { Enrols = true, Uses = NewJoinKey.Unlimited, Expiry = Expiry.Never, NodeLifetime = TimeSpan.FromMinutes(5), Tags = ["staff"] };
 
     // The manifest gives a container 512 MiB, of which the heap gets three quarters.
     private static readonly ProcessResources Container = new(384L << 20, long.MaxValue);

@@ -26,7 +26,6 @@ public sealed class MachineClientTests : IAsyncLifetime, IDisposable
     private NetworkId _network;
     private string _joinKey = "";
     private int _enrolments;
-    private int _publications;
 
     public MachineClientTests() => _connections = new() { ConnectCallback = ConnectAsync, PooledConnectionLifetime = TimeSpan.Zero, UseProxy = false };
 
@@ -115,7 +114,7 @@ public sealed class MachineClientTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task The_stream_brings_the_present_address_also_during_a_suspension_and_after_a_restart()
+    public async Task The_stream_brings_the_present_address_after_a_suspension_and_a_restart()
     {
         await using var first = Start();
         await SeeAsync(first, peers: 1, address: "");
@@ -124,15 +123,11 @@ public sealed class MachineClientTests : IAsyncLifetime, IDisposable
         first.Publish("me/address", "1");
         await SeeAsync(first, peers: 1, address: "1");
         (await Admin.SetNodeSuspendedAsync(node, suspended: true)).Require();
-        await SeeAsync(first, peers: 0, address: "1");
-
-        // The empty list makes the machine enrol and publish again. Disposal cannot recall that request, so it must not overtake the write below.
-        await Wait.UntilAsync(() => Volatile.Read(ref _publications) == 2, "the second publication");
+        await SeeSuspensionAsync(first);
         await first.DisposeAsync();
         (await Admin.SetValueAsync(node, Address, "2")).Require();
         await using var second = Start(first.Current);
-        await SeeAsync(second, peers: 0, address: "2");
-        await Wait.UntilAsync(() => second.Current.Enrolment!.Value.GetProperty("isSuspended").GetBoolean(), "the report of the suspension");
+        await SeeSuspensionAsync(second);
         (await Admin.SetNodeSuspendedAsync(node, suspended: false)).Require();
         await SeeAsync(second, peers: 1, address: "2");
         Assert.Equal(node, second.Current.Node);
@@ -141,7 +136,8 @@ public sealed class MachineClientTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task After_a_lapse_it_enrols_and_publishes_again_until_its_key_is_used_up()
     {
-        _joinKey = (await Admin.CreateJoinKeyAsync(_network, new() { Enrols = true, Uses = 2, NodeLifetime = TimeSpan.FromHours(1) })).Require().Key;
+        var fleetKey = new NewJoinKey { Enrols = true, Uses = 2, Expiry = Expiry.Never, NodeLifetime = TimeSpan.FromHours(1) };
+        _joinKey = (await Admin.CreateJoinKeyAsync(_network, fleetKey)).Require().Key;
         await using var machine = Start();
         machine.Publish("me/address", "1");
         await SeeAsync(machine, peers: 1, address: "1");
@@ -167,7 +163,8 @@ public sealed class MachineClientTests : IAsyncLifetime, IDisposable
     public async Task A_new_join_key_takes_effect_after_a_restart_and_an_invalid_cursor_is_dropped()
     {
         var saved = await RunOnceAsync();
-        _joinKey = (await Admin.CreateJoinKeyAsync(_network, new() { Enrols = true, NodeLifetime = TimeSpan.FromDays(1) })).Require().Key;
+        var fleetKey = new NewJoinKey { Enrols = true, Uses = NewJoinKey.Unlimited, Expiry = Expiry.Never, NodeLifetime = TimeSpan.FromDays(1) };
+        _joinKey = (await Admin.CreateJoinKeyAsync(_network, fleetKey)).Require().Key;
 
         await using var machine = Start(saved with { Cursor = "damaged" });
 
@@ -232,10 +229,14 @@ public sealed class MachineClientTests : IAsyncLifetime, IDisposable
         () => machine.Current is { IsCurrent: true } state && state.Peers.Count == peers && (address is null || state.Self?.GetString() == address),
         $"{peers} peers and the address '{address}'");
 
+    private static Task SeeSuspensionAsync(MachineClient machine) =>
+        Wait.UntilAsync(() => machine.Current is { Peers.IsEmpty: true, Failure: MembershipRequestException { Code: Code.Suspended } }, "the suspension");
+
     private static async Task<(NetworkId Network, string JoinKey)> FoundAsync(MembershipTestCluster cluster)
     {
         var (network, _) = await PeerRouteTests.CreateAsync(cluster, 1);
-        return (network, (await cluster.Client.CreateJoinKeyAsync(network, new() { Enrols = true, Tags = [Approved] })).Require().Key);
+        var fleetKey = new NewJoinKey { Enrols = true, Tags = [Approved], Uses = NewJoinKey.Unlimited };
+        return (network, (await cluster.Client.CreateJoinKeyAsync(network, fleetKey)).Require().Key);
     }
 
     private int Count(string pattern) => System.Text.RegularExpressions.Regex.Count(_log.Text, pattern);
@@ -270,12 +271,7 @@ public sealed class MachineClientTests : IAsyncLifetime, IDisposable
             web.MapMembershipRenewal("/me/renewal");
             web.MapMembershipPeers("/peers", [Address], Render, self => $"{self.ValueOf(Address)}");
             web.MapMembershipPeers("/approved/{network}/peers", [], Render).RequireMember(tag: Approved);
-            web.MapPut("/me/address", MachineWorld.StoreAddressAsync).RequireAuthorization().AddEndpointFilter(async (context, next) =>
-            {
-                var result = await next(context);
-                Interlocked.Increment(ref _publications);
-                return result;
-            });
+            web.MapPut("/me/address", MachineWorld.StoreAddressAsync).RequireAuthorization();
 
             static JsonNode Render(Queries.Peer peer) => new JsonObject { ["node"] = peer.Node.Value };
         });

@@ -143,7 +143,7 @@ public sealed class MachinePaceTests : IDisposable
     }
 
     private MachineClient Start() =>
-        new(_key, new() { Hosts = [new("http://a.invalid"), new("http://b.invalid")], JoinKey = "key", Handler = _host, TimeProvider = _host.Time });
+        new(_key, new() { Hosts = [new("https://a.invalid"), new("https://b.invalid")], JoinKey = "key", Handler = _host, TimeProvider = _host.Time });
 
     private async Task<MachineClient> StartAsync()
     {

@@ -37,7 +37,8 @@ public sealed class MachineSimulation
         var random = new Random(seed);
         await using var world = new MachineWorld();
         await world.StartAsync();
-        var joinKey = (await world.Admin.CreateJoinKeyAsync(world.Network, new() { Enrols = true, NodeLifetime = Lease })).Require().Key;
+        var fleetKey = new NewJoinKey { Enrols = true, Uses = NewJoinKey.Unlimited, Expiry = Expiry.Never, NodeLifetime = Lease };
+        var joinKey = (await world.Admin.CreateJoinKeyAsync(world.Network, fleetKey)).Require().Key;
         _machines.AddRange(Enumerable.Range(0, Machines).Select(_ => new Machine(world, new(world, _faults), joinKey)));
         try
         {

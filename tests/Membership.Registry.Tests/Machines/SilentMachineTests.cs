@@ -21,17 +21,19 @@ public sealed class SilentMachineTests
         var (silent, renewing, permanent) = (await RegisterAsync(), await RegisterAsync(), await RegisterAsync());
         (await admin.SetNodeExpiryAsync(silent, TimeSpan.FromSeconds(outageSeconds + 90))).Require();
         foreach (var node in new[] { silent, renewing }) (await admin.SetNodeEphemeralAsync(node, Lease)).Require();
-        var leasedAt = host.Time.GetUtcNow();
+        Assert.Null((await admin.GetNodeAsync(silent)).Require().RenewedAt);
+        (await admin.RenewNodeAsync(silent)).Require();
+        var renewedAt = host.Time.GetUtcNow();
         Assert.Equal((2, 0), Measure());
 
         for (var step = 0; step < 11; step++) await PassAsync(Step);
         Assert.Equal((2, 2), Measure());
         await PassAsync(TimeSpan.FromSeconds(outageSeconds));
-        await AssertRenewedAsync(silent, leasedAt.AddSeconds(Math.Max(0, outageSeconds - 10)));
+        await AssertRenewedAsync(silent, renewedAt);
 
         (await admin.RenewNodeAsync(renewing)).Require();
         await AssertRenewedAsync(renewing, host.Time.GetUtcNow());
-        await AssertRenewedAsync(silent, leasedAt.AddSeconds(Math.Max(0, outageSeconds - 10)));
+        await AssertRenewedAsync(silent, renewedAt);
         Assert.Null((await admin.GetNodeAsync(permanent)).Require().RenewedAt);
         Assert.Equal((2, 1), Measure());
 
@@ -51,7 +53,7 @@ public sealed class SilentMachineTests
         async Task AssertRenewedAsync(NodeId node, DateTimeOffset expected)
         {
             var shown = (await admin.GetNodeAsync(node)).Require().RenewedAt!.Value;
-            var listed = await admin.EnumerateNodesAsync(new NodeSelection()).SingleAsync(member => member.Address.Node == node);
+            var listed = await admin.EnumerateNodesAsync(NodeSelection.All).SingleAsync(member => member.Address.Node == node);
             Assert.Equal(expected, shown, TimeSpan.FromSeconds(20));
             Assert.Equal(shown, listed.RenewedAt!.Value, TimeSpan.FromSeconds(20));
             Assert.True(shown <= host.Time.GetUtcNow());

@@ -25,7 +25,7 @@ public sealed class PostgresRecipeTests : IAsyncLifetime
     public async Task Hosts_start_while_the_database_is_down_and_the_table_catches_up()
     {
         await StartHostsAsync();
-        await _cluster.PlayAsync(Histories.OfEverything.Generator.Sample(numberOfSamples: 1, new FsCheck.Rnd((ulong)Seed.Value), size: 60)[0]);
+        _ = await _cluster.PlayAsync(Histories.OfEverything.Generator.Sample(numberOfSamples: 1, new FsCheck.Rnd((ulong)Seed.Value), size: 60)[0]);
         await Wait.UntilAsync(() => Volatile.Read(ref _failures) > 0, "a delivery to fail");
 
         await _server.StartAsync();

@@ -33,7 +33,7 @@ public sealed class SqlRecipeTests : IAsyncLifetime
         foreach (var history in Histories.OfEverything.Generator.Sample(numberOfSamples: 4, new FsCheck.Rnd((ulong)Seed.Value), size: 60))
         {
             var cluster = await StartAsync(replicas: 1);
-            await cluster.PlayAsync(history);
+            _ = await cluster.PlayAsync(history);
             await AssertExactAsync(cluster);
             await _hosts[^1].StopAsync();
         }
@@ -119,7 +119,8 @@ public sealed class SqlRecipeTests : IAsyncLifetime
     private static async Task<(NetworkId Network, NodeId Member)> AddMemberAsync(MembershipTestCluster cluster)
     {
         var (owner, member) = (await cluster.AddNodeAsync(), await cluster.AddNodeAsync());
-        var network = (await cluster.Client.CreateNetworkAsync(new() { Creator = owner, Name = Client.Entrance.NewName() })).Require().Network;
+        var open = new Membership.Client.NewNetwork { Creator = owner, Name = Client.Entrance.NewName(), JoinRule = JoinRule.Open };
+        var network = (await cluster.Client.CreateNetworkAsync(open)).Require().Network;
         (await cluster.Client.JoinNetworkAsync(member, network)).Require();
         return (network, member);
     }

@@ -101,7 +101,7 @@ public sealed partial class PortedRegistryTests(ITestOutputHelper output) : IAsy
         var node = await RegisterAsync();
         var (id, address) = (new NodeId(node.Id), _addresses[node.Id]);
         var owner = await _cluster.AddNodeAsync();
-        var network = (await _cluster.Client.CreateNetworkAsync(new() { Creator = owner, Name = "ops", Enterprise = true })).Require().Network;
+        var network = (await _cluster.Client.CreateNetworkAsync(new() { Creator = owner, Name = "ops", JoinRule = JoinRule.Open })).Require().Network;
         await JoinAsync(node, network.Value);
 
         (await _cluster.Client.SetMemberSuspendedAsync(network, id, suspended: true)).Require();

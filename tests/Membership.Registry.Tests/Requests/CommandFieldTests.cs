@@ -50,7 +50,9 @@ public sealed class CommandFieldTests
             {
                 var request = CommandTable.Request(command, (field.Name, literal));
                 if (command == "create_network" && field.Name == "join_rule")
-                    Assert.Equal("token", Wire.Refuse(request).Field);
+                    Assert.Equal("join_rule", Wire.Refuse(request).Field);
+                else if (literal == "null" && (command, field.Name) is ("list_nodes", "public_key" or "external_id") or ("list_networks", "name"))
+                    Assert.Equal(field.Name, Wire.Refuse(request).Field);
                 else if (field.Name == "text")
                     Assert.Contains("bytes is required", Wire.Refuse(request).Problem, StringComparison.Ordinal);
                 else if (field is { Name: "expires_in_s", IsOptional: false } || command == "list_join_requests")

@@ -75,12 +75,12 @@ public sealed class MutationRequestTests : IDisposable
 
     [Theory]
     [InlineData("")]
-    [InlineData("\"join_rule\":\"\",\"token\":\"\",\"network_admin_token\":\"\",\"rules\":\"\",\"expr_policy\":\"\",")]
-    [InlineData("\"join_rule\":null,\"token\":null,\"network_admin_token\":null,\"rules\":null,\"expr_policy\":null,\"enterprise\":null,")]
+    [InlineData("\"token\":\"\",\"network_admin_token\":\"\",\"rules\":\"\",\"expr_policy\":\"\",")]
+    [InlineData("\"token\":null,\"network_admin_token\":null,\"rules\":null,\"expr_policy\":null,\"enterprise\":null,")]
     public void An_empty_text_of_create_network_is_absent(string fields)
     {
-        var created = Wire.Complete<CreateNetwork>($$"""{"type":"create_network",{{fields}}"node_id":1001,"name":"ops"}""", Inputs);
-        Assert.Equal(new CreateNetwork { Creator = Alice, Name = "ops" }, created);
+        var created = Wire.Complete<CreateNetwork>($$"""{"type":"create_network",{{fields}}"node_id":1001,"name":"ops","join_rule":"open"}""", Inputs);
+        Assert.Equal(new CreateNetwork { Creator = Alice, Name = "ops", JoinRule = JoinRule.Open, Enterprise = false }, created);
     }
 
     [Fact]
@@ -95,7 +95,7 @@ public sealed class MutationRequestTests : IDisposable
 
         var rule = Wire.Complete<SetJoinRule>("""{"type":"set_join_rule","network_id":3,"join_rule":"token","token":"sesame"}""", Inputs);
         Assert.True(_world.Secret.Verify(rule.Token!.Value, "sesame"));
-        Assert.Null(Wire.Complete<SetJoinRule>("""{"type":"set_join_rule","network_id":3,"join_rule":"invite","token":"sesame"}""", Inputs).Token);
+        Assert.Equal("token", Wire.Refuse("""{"type":"set_join_rule","network_id":3,"join_rule":"invite","token":"sesame"}""").Field);
         Assert.Null(Wire.Complete<SetJoinRule>("""{"type":"set_join_rule","network_id":3,"join_rule":"token","token":""}""", Inputs).Token);
 
         var admin = Wire.Complete<SetNetworkAdminToken>("""{"type":"set_network_admin_token","network_id":3,"network_admin_token":"hush"}""", Inputs);

@@ -45,9 +45,10 @@ public sealed class QueryRequestTests
     [Fact]
     public void A_watch_is_parsed()
     {
-        var watch = Wire.Query<Watch>("""{"type":"watch","from_revision":0,"network_id":3,"actions":["a","b"],"max":1000,"wait_ms":0}""");
+        var watch = Wire.Query<Watch>(
+            """{"type":"watch","from_revision":0,"network_id":3,"actions":["network.joined","network.left"],"max":1000,"wait_ms":0}""");
         Assert.Equal((0UL, Ops, null, 1000, 0), (watch.FromRevision, watch.Id, watch.Node, watch.Max, watch.WaitMs));
-        Assert.Equal(["a", "b"], watch.Actions.ToArray());
+        Assert.Equal(["network.joined", "network.left"], watch.Actions.ToArray());
         Assert.True(Wire.Query<Watch>("""{"type":"watch","from_revision":0,"max":1,"wait_ms":30000}""").Actions.IsEmpty);
     }
 }

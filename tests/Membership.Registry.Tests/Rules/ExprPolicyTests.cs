@@ -101,12 +101,12 @@ public sealed class ExprPolicyTests
     public void With_two_invalid_documents_the_rules_are_named()
     {
         var mutation = Wire.Mutation<CreateNetwork>(
-            """{"type":"create_network","node_id":1,"name":"ops","rules":{},"expr_policy":{}}""");
+            """{"type":"create_network","node_id":1,"name":"ops","join_rule":"open","rules":{},"expr_policy":{}}""");
         Assert.Equal(Code.RulesInvalid, mutation.Verdict);
     }
 
     private static string Set(string document) => $$"""{"type":"set_expr_policy","network_id":1,"expr_policy":{{document}}}""";
 
     private static string Create(string document) =>
-        $$"""{"type":"create_network","node_id":1,"name":"ops","expr_policy":{{document}}}""";
+        $$"""{"type":"create_network","node_id":1,"name":"ops","join_rule":"open","expr_policy":{{document}}}""";
 }

@@ -85,5 +85,5 @@ public sealed class RulesTests
         return mutation.Rules;
     }
 
-    private static string Request(string rules) => $$"""{"type":"create_network","node_id":1,"name":"ops","rules":{{rules}}}""";
+    private static string Request(string rules) => $$"""{"type":"create_network","node_id":1,"name":"ops","join_rule":"open","rules":{{rules}}}""";
 }

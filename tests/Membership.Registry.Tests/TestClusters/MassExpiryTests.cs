@@ -14,8 +14,8 @@ public sealed class MassExpiryTests
             1, new() { ConfigureReplica = options => options.Limits = options.Limits with { ExpiredMax = 1 } });
         var (admin, nodes) = (cluster.Client, await cluster.AddNodesAsync(20));
         var (owner, laptop) = (nodes[0], nodes[1]);
-        var runners = (await admin.CreateNetworkAsync(new() { Creator = owner, Name = "runners" })).Require().Network;
-        var office = (await admin.CreateNetworkAsync(new() { Creator = owner, Name = "office" })).Require().Network;
+        var runners = (await admin.CreateNetworkAsync(new() { Creator = owner, Name = "runners", JoinRule = JoinRule.Open })).Require().Network;
+        var office = (await admin.CreateNetworkAsync(new() { Creator = owner, Name = "office", JoinRule = JoinRule.Open })).Require().Network;
         var setup = new Transaction();
         foreach (var node in nodes.Skip(1)) setup.JoinNetwork(node, node == laptop ? office : runners).SetNodeEphemeral(node, TimeSpan.FromSeconds(30));
         (await admin.RunTransactionAsync(setup)).Require();

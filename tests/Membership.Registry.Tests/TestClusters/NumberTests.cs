@@ -73,7 +73,7 @@ public sealed class NumberTests
         await using var cluster = await MembershipTestCluster.StartAsync(3);
         var (network, _) = await PeerRouteTests.CreateAsync(cluster, 1);
         (await cluster.Client.DeclareValueAsync(new(Mesh.Address) { Unique = true })).Require();
-        var joinKey = await cluster.Client.CreateJoinKeyAsync(network, new() { Enrols = true });
+        var joinKey = await cluster.Client.CreateJoinKeyAsync(network, new() { Enrols = true, Uses = NewJoinKey.Unlimited });
         await using var service = await SignedService.StartAsync(services => services.UseMembershipTestReplica(cluster.Followers[0]), web =>
         {
             web.UseForwardedHeaders(new() { ForwardedHeaders = ForwardedHeaders.XForwardedFor });

@@ -67,7 +67,7 @@ public sealed class PeerClusterProperties
 
         async Task SendAsync(IEnumerable<Proposal> some)
         {
-            foreach (var request in some) await cluster.Leader.Replica.ProposeAsync(request.Mutation, request.Actor);
+            foreach (var request in some) _ = await cluster.Leader.Replica.ProposeAsync(request.Mutation, request.Actor);
         }
 
         async Task CompareAfterAsync(Proposal[] some)
@@ -136,7 +136,7 @@ public sealed class PeerClusterProperties
     {
         await follower.CutOffAsync();
         for (var i = 0; i < 16; i++)
-            await cluster.Client.SetValueAsync(Scope.Cluster, "filler", new string((char)('A' + i % 2), 65_536));
+            (await cluster.Client.SetValueAsync(Scope.Cluster, "filler", new string((char)('A' + i % 2), 65_536))).Require();
         await cluster.HealAsync();
         return follower.Replica.StateReplacements;
     }

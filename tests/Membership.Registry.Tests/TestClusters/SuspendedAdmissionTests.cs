@@ -20,7 +20,15 @@ public sealed class SuspendedAdmissionTests
         [
             async () => (await admin.SetMemberAsync(network, laptop, Role.Member)).Require().IsSuspended,
             async () => (await asLaptop.JoinWithKeyAsync(laptop, await NewKeyAsync(mesh))).Require().IsSuspended,
-            async () => (await admin.EnrolNodeAsync(laptop.Key, await NewKeyAsync(mesh))).Require().IsSuspended,
+            async () =>
+            {
+                // From state version 14, a suspended machine's enrolment is rejected. The next round needs it as a member.
+                var enrolled = await admin.EnrolNodeAsync(laptop.Key, await NewKeyAsync(mesh));
+                if (heldVersion is not null) return enrolled.Require().IsSuspended;
+                (await admin.SetMemberAsync(network, laptop, Role.Member)).Require();
+                Assert.True(enrolled.Code is Code.Suspended || !enrolled.Require().IsSuspended);
+                return enrolled.Code is Code.Suspended;
+            },
             async () =>
             {
                 (await admin.SetJoinRuleAsync(network, JoinRule.Open)).Require();
@@ -63,6 +71,12 @@ public sealed class SuspendedAdmissionTests
         {
             (await mesh.Cluster.Leader.Client.SetNodeSuspendedAsync(mesh.Nodes[1], suspended)).Require();
             Assert.Equal((false, suspended), FlagsOf((await admin.WithIdempotencyKey("start").RunTransactionAsync(change)).Require()));
+            if (suspended && heldVersion is null)
+            {
+                Assert.Equal((Code.Suspended, Code.Suspended), ((await admin.RunTransactionAsync(change)).Code, (await admin.DryRunAsync(change)).Code));
+                continue;
+            }
+
             Assert.Equal((false, suspended), FlagsOf((await admin.RunTransactionAsync(change)).Require()));
             Assert.Equal((false, suspended), FlagsOf((await admin.DryRunAsync(change)).Require()));
         }

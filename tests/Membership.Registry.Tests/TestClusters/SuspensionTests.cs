@@ -20,7 +20,7 @@ public sealed class SuspensionTests
         Assert.Equal("not_a_member", (string?)(await guarded.NextChangeAsync())["code"]);
         await using var resumed = await mesh.OpenAsync(laptop, "guarded", cursor);
         Assert.Equal((HttpStatusCode.Forbidden, "not_a_member"), await resumed.RefusalAsync());
-        Assert.Equal("403", await mesh.AskAsync(laptop, $"/{mesh.Network}/member"));
+        Assert.Equal("403 suspended", await mesh.AskAsync(laptop, $"/{mesh.Network}/member"));
         Assert.Equal("403 suspended", await mesh.AskAsync(laptop, $"/{mesh.Network}/join"));
         Assert.Equal(Code.Suspended, (await mesh.As(laptop).GetCertificateAsync(mesh.Network, laptop)).Code);
         Assert.True((await mesh.Admin.GetMemberRoleAsync(mesh.Network, laptop)).Require().IsSuspended);
@@ -47,7 +47,7 @@ public sealed class SuspensionTests
         for (var i = 0; i < 2; i++)
         {
             await mesh.Cluster.AdvanceAsync(TimeSpan.FromMinutes(40));
-            Assert.Equal("2:", await mesh.AskAsync(laptop, "/echo"));
+            Assert.Equal("403 suspended", await mesh.AskAsync(laptop, "/echo"));
         }
 
         var streams = await Task.WhenAll(mesh.OpenAsync(laptop), mesh.OpenAsync(laptop, cursor: cursor));

@@ -47,7 +47,7 @@ public sealed class TestHostTests
         await using var cluster = await MembershipTestCluster.StartAsync(1);
         using var host = await StartAsync(services => services.UseMembershipTestCluster(cluster));
         var network = (await cluster.Client.CreateNetworkAsync(new() { Creator = await cluster.AddNodeAsync(), Name = "ops" })).Require().Network;
-        var key = (await cluster.Client.CreateJoinKeyAsync(network, new() { Enrols = true })).Require().Key;
+        var key = (await cluster.Client.CreateJoinKeyAsync(network, new() { Enrols = true, Uses = NewJoinKey.Unlimited })).Require().Key;
         var id = cluster.Leader.Replica.ClusterId;
 
         foreach (var client in new[] { cluster.Client, host.Services.GetRequiredService<IMembership>() })

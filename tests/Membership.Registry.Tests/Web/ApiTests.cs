@@ -27,7 +27,7 @@ public sealed class ApiTests(SharedReplica shared) : IAsyncLifetime
     public async Task An_admin_creates_a_network_with_a_token_in_the_header()
     {
         var node = await _client.RegisterAsync();
-        var body = $$"""{"node_id":{{node.Id}},"name":"over-http"}""";
+        var body = $$"""{"node_id":{{node.Id}},"name":"over-http","join_rule":"open"}""";
         var made = Ok(await AskAsync("create_network", body, HttpStatusCode.OK, AdminToken));
         Assert.Equal("create_network_ok", made.Type);
         Refused(Code.NameTaken, await AskAsync("create_network", body, HttpStatusCode.Conflict, AdminToken));
@@ -40,7 +40,7 @@ public sealed class ApiTests(SharedReplica shared) : IAsyncLifetime
     public async Task An_admin_lists_and_lifts_a_removal()
     {
         var (network, node) = (await _client.CreateAsync(await _client.RegisterAsync()), await _client.RegisterAsync());
-        var key = Ok(await _client.AdminAsync("create_join_key", ("network_id", network))).Text("key");
+        var key = Ok(await _client.AdminAsync("create_join_key", ("network_id", network), ("uses", 2))).Text("key");
         Ok(await _client.AdminAsync("join_with_key", ("node_id", node.Id), ("key", key)));
         Ok(await _client.AdminAsync("deregister_node", ("node_id", node.Id)));
         var pair = $$"""{"network_id":{{network}},"public_key":"{{node.PublicKey}}"}""";
@@ -77,7 +77,7 @@ public sealed class ApiTests(SharedReplica shared) : IAsyncLifetime
     public async Task Headers_take_the_place_of_fields_that_are_null()
     {
         var (node, key) = (await _client.RegisterAsync(), Guid.NewGuid().ToString());
-        var body = $$"""{"idempotency_key":null,"node_id":{{node.Id}},"name":"n{{key}}","admin_token":null}""";
+        var body = $$"""{"idempotency_key":null,"node_id":{{node.Id}},"name":"n{{key}}","join_rule":"open","admin_token":null}""";
         var first = Ok(await AskAsync("create_network", body, HttpStatusCode.OK, AdminToken, ("Idempotency-Key", key)));
         Assert.Equal(first.Revision, Ok(await AskAsync("create_network", body, HttpStatusCode.OK, AdminToken, ("Idempotency-Key", key))).Revision);
     }
@@ -109,12 +109,13 @@ public sealed class ApiTests(SharedReplica shared) : IAsyncLifetime
     public async Task The_header_with_an_idempotency_key_makes_a_change_repeatable()
     {
         var (node, key) = (await _client.RegisterAsync(), Guid.NewGuid().ToString());
-        var body = $$"""{"node_id":{{node.Id}},"name":"n{{key}}"}""";
+        var body = $$"""{"node_id":{{node.Id}},"name":"n{{key}}","join_rule":"open"}""";
         var first = Ok(await AskAsync("create_network", body, HttpStatusCode.OK, AdminToken, ("Idempotency-Key", key)));
 
-        var reordered = $$"""{ "name": "n{{key}}", "node_id": {{node.Id}} }""";
+        var reordered = $$"""{ "join_rule": "open", "name": "n{{key}}", "node_id": {{node.Id}} }""";
         Assert.Equal(first.Revision, Ok(await AskAsync("create_network", reordered, HttpStatusCode.OK, AdminToken, ("Idempotency-Key", $"\"{key}\""))).Revision);
-        Refused(Code.RequestIdReused, await AskAsync("deregister_node", body, HttpStatusCode.Conflict, AdminToken, ("Idempotency-Key", key)));
+        var other = $$"""{"node_id":{{node.Id}}}""";
+        Refused(Code.RequestIdReused, await AskAsync("deregister_node", other, HttpStatusCode.Conflict, AdminToken, ("Idempotency-Key", key)));
         var signed = Sign(node, _client.Payload(node, "set_task_exec", ("node_id", node.Id), ("enabled", true)));
         Refused(Code.InvalidArgument, await AskAsync("set_task_exec", signed, HttpStatusCode.BadRequest, null, ("Idempotency-Key", key)));
     }
@@ -134,7 +135,7 @@ public sealed class ApiTests(SharedReplica shared) : IAsyncLifetime
         Refused(Code.InvalidArgument, await AskAsync("deregister_node", step + "}", HttpStatusCode.BadRequest, AdminToken, ("If-Match", "\"7\"")));
         Refused(Code.InvalidArgument, await AskAsync("deregister_node", step + "}", HttpStatusCode.BadRequest, AdminToken, ("If-None-Match", "*")));
         Refused(Code.InvalidArgument, await AskAsync("deregister_node?dry_run=true", step + "}", HttpStatusCode.BadRequest, AdminToken));
-        Ok(await AskAsync("get_node", $$"""{"node_id":{{node.Id}}}""", HttpStatusCode.OK));
+        Ok(await AskAsync("get_node", $$"""{"node_id":{{node.Id}}}""", HttpStatusCode.OK, AdminToken));
     }
 
     [Theory]
@@ -146,7 +147,7 @@ public sealed class ApiTests(SharedReplica shared) : IAsyncLifetime
     [InlineData("get_network", """{"type":"status"}""", HttpStatusCode.NotFound, Code.UnknownCommand)]
     [InlineData("get_network", """{"network_id":65000}""", HttpStatusCode.NotFound, Code.NetworkNotFound)]
     [InlineData("delete_network", """{"network_id":1}""", HttpStatusCode.Unauthorized, Code.SignatureRequired)]
-    [InlineData("create_network", """{"node_id":1,"name":"x"}""", HttpStatusCode.Unauthorized, Code.AdminRequired)]
+    [InlineData("create_network", """{"node_id":1,"name":"x","join_rule":"open"}""", HttpStatusCode.Unauthorized, Code.AdminRequired)]
     [InlineData("get_audit", """{"admin_token":"wrong"}""", HttpStatusCode.Unauthorized, Code.AdminTokenInvalid)]
     public async Task An_error_has_a_code_and_a_matching_status(string command, string body, HttpStatusCode status, Code code) =>
         Refused(code, await AskAsync(command, body, status));
@@ -247,9 +248,10 @@ public sealed class ApiTests(SharedReplica shared) : IAsyncLifetime
     [Fact]
     public async Task Events_are_one_page_or_a_stream()
     {
+        var start = shared.Host.Replica.State.Revision + 1;
         var network = await _client.CreateAsync(await _client.RegisterAsync());
         string Body(ulong from, string more) => $$"""{"from_revision":{{from}},"network_id":{{network}},"max":10,"wait_ms":30000{{more}}}""";
-        var page = Ok(await AskAsync("watch", Body(1, ""), HttpStatusCode.OK, AdminToken));
+        var page = Ok(await AskAsync("watch", Body(start, ""), HttpStatusCode.OK, AdminToken));
         Assert.Equal("network.created", page.Fields.GetProperty("events")[0].GetProperty("action").GetString());
 
         using var request = Request("watch", Body(page.Number("next_revision")!.Value, ",\"follow\":true"), AdminToken);

@@ -33,7 +33,7 @@ public sealed class EnrolmentRouteTests(SharedReplica shared) : IAsyncLifetime
         var owner = (await Admin.RegisterNodeAsync(TestNode.NewKey().PublicKey)).Require().Node;
         var network = (await Admin.CreateNetworkAsync(new() { Creator = owner, Name = _name })).Require().Network;
         (await Admin.DeclareValueAsync(new(_name) { Unique = true })).Require();
-        _joinKey = (await Admin.CreateJoinKeyAsync(network, new() { Enrols = true })).Require().Key;
+        _joinKey = (await Admin.CreateJoinKeyAsync(network, new() { Enrols = true, Uses = NewJoinKey.Unlimited })).Require().Key;
     }
 
     public Task DisposeAsync() => _app.DisposeAsync().AsTask();

@@ -25,8 +25,8 @@ public sealed class GatewayTests : IAsyncLifetime
         _cluster = await MembershipTestCluster.StartAsync(1);
         (_registry, _guest) = (new(_cluster.Client), await _cluster.AddNodeAsync());
         var setup = new Transaction();
-        var ops = setup.CreateNetwork(new() { Creator = await _cluster.AddNodeAsync(), Name = "ops" });
-        setup.JoinNetwork(_guest, ops).SetMemberTags(ops, _guest, ["db"]).CreateNetwork(new() { Creator = _guest, Name = "own" });
+        var ops = setup.CreateNetwork(new() { Creator = await _cluster.AddNodeAsync(), Name = "ops", JoinRule = JoinRule.Open });
+        setup.JoinNetwork(_guest, ops).SetMemberTags(ops, _guest, ["db"]).CreateNetwork(new() { Creator = _guest, Name = "own", JoinRule = JoinRule.Open });
         (await _cluster.Client.RunTransactionAsync(setup)).Require();
     }
 
@@ -38,15 +38,18 @@ public sealed class GatewayTests : IAsyncLifetime
         await using var gateway = await StartGatewayAsync();
         var (ops, own) = ((await IssueAsync(1)).Token, (await IssueAsync(2)).Token);
 
-        Assert.Equal("1: ok ok 403 403", await AskAsync(gateway, ops, "/echo", "/1/member", "/1/db", "/1/admin", "/2/member"));
-        Assert.Equal("ok 403 403", await AskAsync(gateway, own, "/2/admin", "/1/admin", "/first"));
-        Assert.Equal("401", await AskAsync(gateway, null, "/echo"));
-        Assert.Equal(Invalid, await AskAsync(gateway, $"{ops[..ops.LastIndexOf('.')]}{own[own.LastIndexOf('.')..]}", "/echo"));
-        Assert.Equal(Invalid, await AskAsync(gateway, "a.b.c", "/echo"));
-        Assert.Equal(Invalid, await gateway.AskAsync(await SignAsync(_cluster.NewKey(), _time, certificate: ops)));
-        Assert.Equal(Invalid, await gateway.AskAsync((await SignAsync(_guest.Key, _time, certificate: ops)).With("Membership-Certificate", own)));
-        Assert.Equal(Invalid, await gateway.AskAsync((await SignAsync(_guest.Key, _time)).With("Membership-Certificate", ops)));
-        Assert.Equal(Invalid, await gateway.AskAsync(new(HttpMethod.Get, "/echo", new() { ["Membership-Certificate"] = ops }, null)));
+        Assert.Equal("1: ok ok ok 403", await AskAsync(gateway, ops, "/1/echo", "/1/member", "/1/db", "/first", "/1/admin"));
+        Assert.Equal("ok", await AskAsync(gateway, own, "/2/admin"));
+        foreach (var target in new[] { "/1/member", "/1/admin", "/first", "/echo", "/unnamed", "/2/join" })
+            Assert.Equal((target, "403 not_a_member"), (target, await AskAsync(gateway, own, target)));
+        Assert.Equal("401", await AskAsync(gateway, null, "/1/echo"));
+        Assert.Equal(Invalid, await AskAsync(gateway, $"{ops[..ops.LastIndexOf('.')]}{own[own.LastIndexOf('.')..]}", "/1/echo"));
+        Assert.Equal(Invalid, await AskAsync(gateway, "a.b.c", "/1/echo"));
+        Assert.Equal(Invalid, await gateway.AskAsync(await SignAsync(_cluster.NewKey(), _time, "/1/echo", certificate: ops)));
+        var signed = await SignAsync(_guest.Key, _time, "/1/echo", certificate: ops);
+        Assert.Equal(Invalid, await gateway.AskAsync(signed.With("Membership-Certificate", own)));
+        Assert.Equal(Invalid, await gateway.AskAsync((await SignAsync(_guest.Key, _time, "/1/echo")).With("Membership-Certificate", ops)));
+        Assert.Equal(Invalid, await gateway.AskAsync(new(HttpMethod.Get, "/1/echo", new() { ["Membership-Certificate"] = ops }, null)));
         Assert.Equal(1, _registry.Fetches);
     }
 
@@ -56,18 +59,18 @@ public sealed class GatewayTests : IAsyncLifetime
         await using var gateway = await StartGatewayAsync();
         var issued = await IssueAsync(1);
         _registry.IsDown = true;
-        Assert.Equal("503 unavailable", await AskAsync(gateway, issued.Token, "/echo"));
+        Assert.Equal("503 unavailable", await AskAsync(gateway, issued.Token, "/1/echo"));
         _registry.IsDown = false;
         _time.Advance(TimeSpan.FromSeconds(10));
-        Assert.Equal("1:", await AskAsync(gateway, issued.Token, "/echo"));
+        Assert.Equal("1:", await AskAsync(gateway, issued.Token, "/1/echo"));
 
         _registry.IsDown = true;
         _time.SetUtcNow(issued.ExpiresAt.AddSeconds(29));
-        Assert.Equal("1:", await AskAsync(gateway, issued.Token, "/echo"));
+        Assert.Equal("1:", await AskAsync(gateway, issued.Token, "/1/echo"));
         _time.Advance(TimeSpan.FromSeconds(1));
-        Assert.Equal("401 stale_credential", await AskAsync(gateway, issued.Token, "/echo"));
+        Assert.Equal("401 stale_credential", await AskAsync(gateway, issued.Token, "/1/echo"));
         _time.Advance(TimeSpan.FromDays(1));
-        Assert.Equal("503 unavailable", await AskAsync(gateway, issued.Token, "/echo"));
+        Assert.Equal("503 unavailable", await AskAsync(gateway, issued.Token, "/1/echo"));
     }
 
     [Fact]
@@ -75,16 +78,16 @@ public sealed class GatewayTests : IAsyncLifetime
     {
         await using var gateway = await StartGatewayAsync();
         var first = (await IssueAsync(1)).Token;
-        Assert.Equal("1:", await AskAsync(gateway, first, "/echo"));
+        Assert.Equal("1:", await AskAsync(gateway, first, "/1/echo"));
         (await _cluster.Client.RotateSigningKeyAsync(revoke: true)).Require();
         _time.Advance(TimeSpan.FromMinutes(5));
-        Assert.Equal((Invalid, 2), (await AskAsync(gateway, first, "/echo"), _registry.Fetches));
+        Assert.Equal((Invalid, 2), (await AskAsync(gateway, first, "/1/echo"), _registry.Fetches));
 
         for (var i = 0; i < 2; i++) (await _cluster.Client.RotateSigningKeyAsync(revoke: true)).Require();
         var later = (await IssueAsync(1)).Token;
-        Assert.Equal(($"{Invalid} {Invalid}", 2), (await AskAsync(gateway, later, "/echo", "/echo"), _registry.Fetches));
+        Assert.Equal(($"{Invalid} {Invalid}", 2), (await AskAsync(gateway, later, "/1/echo", "/1/echo"), _registry.Fetches));
         _time.Advance(TimeSpan.FromSeconds(10));
-        Assert.Equal(("1: 1:", 3), (await AskAsync(gateway, later, "/echo", "/echo"), _registry.Fetches));
+        Assert.Equal(("1: 1:", 3), (await AskAsync(gateway, later, "/1/echo", "/1/echo"), _registry.Fetches));
     }
 
     [Fact]
@@ -95,7 +98,7 @@ public sealed class GatewayTests : IAsyncLifetime
         await using var alone = await StartGatewayAsync();
         await using var first = await StartGatewayAsync(share);
         await using var second = await StartGatewayAsync(share);
-        var request = await SignAsync(_guest.Key, _time, body: "pay", certificate: (await IssueAsync(1)).Token);
+        var request = await SignAsync(_guest.Key, _time, "/1/echo", body: "pay", certificate: (await IssueAsync(1)).Token);
         _time.Advance(TimeSpan.FromSeconds(1));
         await using var restarted = await StartGatewayAsync();
 

@@ -43,7 +43,7 @@ public sealed class HostPipelineTests : IAsyncLifetime
         _cluster = await MembershipTestCluster.StartAsync(1);
         _owner = await _cluster.AddNodeAsync();
         var network = (await _cluster.Client.CreateNetworkAsync(new() { Creator = _owner, Name = "ops" })).Require().Network;
-        _joinKey = (await _cluster.Client.CreateJoinKeyAsync(network, new() { Enrols = true })).Require().Key;
+        _joinKey = (await _cluster.Client.CreateJoinKeyAsync(network, new() { Enrols = true, Uses = NewJoinKey.Unlimited })).Require().Key;
     }
 
     public Task DisposeAsync() => _cluster.DisposeAsync().AsTask();

@@ -260,8 +260,9 @@ public sealed class NodeSignatureTests
         await using var service = await StartAsync(cluster.Leader);
         var (owner, guest) = (await cluster.AddNodeAsync(), await cluster.AddNodeAsync());
         var setup = new Transaction();
-        var ops = setup.CreateNetwork(new() { Creator = owner, Name = "ops" });
-        setup.JoinNetwork(guest, ops).SetMemberTags(ops, guest, ["db"]).SetMemberExpiry(ops, guest, TimeSpan.FromHours(1)).CreateNetwork(new() { Creator = guest, Name = "own" });
+        var ops = setup.CreateNetwork(new() { Creator = owner, Name = "ops", JoinRule = JoinRule.Open });
+        setup.JoinNetwork(guest, ops).SetMemberTags(ops, guest, ["db"]).SetMemberExpiry(ops, guest, TimeSpan.FromHours(1));
+        setup.CreateNetwork(new() { Creator = guest, Name = "own", JoinRule = JoinRule.Open });
         (await cluster.Client.RunTransactionAsync(setup)).Require();
 
         Assert.Equal("ok ok 403 ok 403", await AskAsync(owner, "/1/member", "/1/admin", "/1/db", "/first", "/2/member"));

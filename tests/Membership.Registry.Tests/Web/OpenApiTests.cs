@@ -84,7 +84,7 @@ public sealed class OpenApiTests(SharedReplica shared)
         var client = shared.Host.Client();
         var (owner, guest, self) = (await client.RegisterAsync(), await client.RegisterAsync(), shared.Host.Replica.Status.ReplicaId);
         var steps = JsonNode.Parse($$$"""
-            [{"type":"create_network","node_id":{{{owner.Id}}},"name":"described","enterprise":true,"rules":{"links":3,"cycle":"24h"}},
+            [{"type":"create_network","node_id":{{{owner.Id}}},"name":"described","join_rule":"open","enterprise":true,"rules":{"links":3,"cycle":"24h"}},
              {"type":"join_network","node_id":{{{guest.Id}}},"network_id":{"step":0}},
              {"type":"set_network_policy","network_id":{"step":0},"allowed_ports":[22]}]
             """);
@@ -163,7 +163,8 @@ public sealed class OpenApiTests(SharedReplica shared)
 
     // These commands need one of several fields, which the table cannot express.
     private static bool IsRequired(string command, CommandField field) =>
-        !field.IsOptional && (command, field.Name) is not (("set_network_policy", "max_members") or (_, "text" or "expires_in_s") or ("list_join_requests", _));
+        !field.IsOptional && (command, field.Name) is not (
+            ("set_network_policy", "max_members") or ("transfer_ownership", "new_owner_id") or (_, "text" or "expires_in_s") or ("list_join_requests", _));
 
     private static bool Takes(IOpenApiSchema schema, string kind)
     {
@@ -171,10 +172,10 @@ public sealed class OpenApiTests(SharedReplica shared)
         return types == kind switch
         {
             "flag" => JsonSchemaType.Boolean,
-            "ports" or "texts" or "pairs" or "roles" or "steps" or "conditions" => JsonSchemaType.Array,
+            "ports" or "texts" or "actions" or "pairs" or "roles" or "steps" or "conditions" => JsonSchemaType.Array,
             "document" or "clearable" => JsonSchemaType.Object | JsonSchemaType.String,
             "member" or "inbox" => JsonSchemaType.Integer | JsonSchemaType.String,
-            "text" or "token" or "request_id" or "settled" or "consistency" or "access" or "value" or "role" or "join_key" or "public_key" =>
+            "text" or "action" or "token" or "request_id" or "settled" or "consistency" or "access" or "value" or "role" or "join_key" or "public_key" =>
                 JsonSchemaType.String,
             _ => JsonSchemaType.Integer,
         };

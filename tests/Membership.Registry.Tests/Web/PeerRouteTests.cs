@@ -137,7 +137,7 @@ public sealed class PeerRouteTests
     internal static async Task<(NetworkId Network, IReadOnlyList<TestNode> Nodes)> CreateAsync(MembershipTestCluster cluster, int count)
     {
         var nodes = await cluster.AddNodesAsync(count);
-        var network = (await cluster.Client.CreateNetworkAsync(new() { Creator = nodes[0], Name = "ops", Enterprise = true })).Require().Network;
+        var network = (await cluster.Client.CreateNetworkAsync(new() { Creator = nodes[0], Name = "ops", JoinRule = JoinRule.Open })).Require().Network;
         (await cluster.Client.DeclareValueAsync(new("at") { Readers = ValueAccess.Peers })).Require();
         foreach (var node in nodes.Skip(1)) (await cluster.Client.JoinNetworkAsync(node, network)).Require();
         await Wait.UntilAsync(() => cluster.Leader.Replica.State.FoundingId != 0, "the founding id, which a cursor covers");

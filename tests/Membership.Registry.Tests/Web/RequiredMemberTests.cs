@@ -137,19 +137,19 @@ public sealed class RequiredMemberTests
         var (admin, lifetime) = (cluster.Client, TimeSpan.FromSeconds(random.Next(2) == 0 ? 60 : 3_600));
         (string Name, Func<Task> Run)[] changes =
         [
-            ("no tags", () => admin.SetMemberTagsAsync(network, node, [])),
-            ("more tags", () => admin.SetMemberTagsAsync(network, node, [Approved, "more"])),
-            ("a demotion", () => admin.DemoteMemberAsync(network, node)),
-            ("a kick", () => admin.KickMemberAsync(network, node)),
-            ("a departure", () => admin.LeaveNetworkAsync(node, network)),
-            ("a member's expiry", () => admin.SetMemberExpiryAsync(network, node, lifetime)),
-            ("a node's expiry", () => admin.SetNodeExpiryAsync(node, lifetime)),
-            ("a deletion", () => admin.DeleteNetworkAsync(mayDelete)),
-            ("a member's suspension", () => admin.SetMemberSuspendedAsync(mayDelete, node, suspended: true)),
-            ("a node's suspension", () => admin.SetNodeSuspendedAsync(node, suspended: true)),
-            ("a deregistration", () => admin.DeregisterNodeAsync(node)),
-            ("a new key", () => admin.RotateNodeKeyAsync(node, cluster.NewKey())),
-            ("a value", () => admin.SetValueAsync(node, "note", $"{random.Next()}")),
+            ("no tags", async () => _ = await admin.SetMemberTagsAsync(network, node, [])),
+            ("more tags", async () => _ = await admin.SetMemberTagsAsync(network, node, [Approved, "more"])),
+            ("a demotion", async () => _ = await admin.DemoteMemberAsync(network, node)),
+            ("a kick", async () => _ = await admin.KickMemberAsync(network, node)),
+            ("a departure", async () => _ = await admin.LeaveNetworkAsync(node, network)),
+            ("a member's expiry", async () => _ = await admin.SetMemberExpiryAsync(network, node, lifetime)),
+            ("a node's expiry", async () => _ = await admin.SetNodeExpiryAsync(node, lifetime)),
+            ("a deletion", async () => _ = await admin.DeleteNetworkAsync(mayDelete)),
+            ("a member's suspension", async () => _ = await admin.SetMemberSuspendedAsync(mayDelete, node, suspended: true)),
+            ("a node's suspension", async () => _ = await admin.SetNodeSuspendedAsync(node, suspended: true)),
+            ("a deregistration", async () => _ = await admin.DeregisterNodeAsync(node)),
+            ("a new key", async () => _ = await admin.RotateNodeKeyAsync(node, cluster.NewKey())),
+            ("a value", async () => _ = await admin.SetValueAsync(node, "note", $"{random.Next()}")),
         ];
         var (name, run) = changes[random.Next(changes.Length)];
         await run();

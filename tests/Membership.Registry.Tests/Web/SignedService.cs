@@ -36,8 +36,8 @@ internal sealed class SignedService(WebApplication web) : IAsyncDisposable
         add(builder.Services);
         var web = builder.Build();
         var routes = web.MapGroup("/").WithMembershipProblems();
-        routes.Map("/echo/{*rest}", async (ClaimsPrincipal user, HttpRequest request) => $"{user.GetNode()}:{await new StreamReader(request.Body).ReadToEndAsync()}")
-            .RequireAuthorization();
+        routes.Map("/echo/{*rest}", EchoAsync).RequireAuthorization();
+        routes.Map("/{network}/echo", EchoAsync).RequireMember();
         routes.MapGet("/{network}/member", () => "ok").RequireMember();
         routes.MapGet("/{network}/admin", () => "ok").RequireMember(Role.Admin);
         routes.MapGet("/{network}/db", () => "ok").RequireMember(tag: "db");
@@ -97,6 +97,9 @@ internal sealed class SignedService(WebApplication web) : IAsyncDisposable
         _http.Dispose();
         await web.DisposeAsync();
     }
+
+    private static async Task<string> EchoAsync(ClaimsPrincipal user, HttpRequest request) =>
+        $"{user.GetNode()}:{await new StreamReader(request.Body).ReadToEndAsync()}";
 
     private sealed class Recorder : HttpMessageHandler
     {

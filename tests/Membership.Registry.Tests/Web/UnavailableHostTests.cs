@@ -39,7 +39,7 @@ public sealed class UnavailableHostTests(ITestOutputHelper output) : IAsyncLifet
         await using var admin = HandlersOf(await _group.LeaderAsync()).CreateClient();
         _node = (await admin.RegisterNodeAsync(_key.PublicKey)).Require().Node;
         var network = (await admin.CreateNetworkAsync(new() { Creator = _node, Name = "fleet" })).Require().Network;
-        _joinKey = (await admin.CreateJoinKeyAsync(network, new() { Enrols = true })).Require().Key;
+        _joinKey = (await admin.CreateJoinKeyAsync(network, new() { Enrols = true, Uses = NewJoinKey.Unlimited })).Require().Key;
     }
 
     public async Task DisposeAsync() => await _group.DisposeAsync();

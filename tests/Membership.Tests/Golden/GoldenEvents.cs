@@ -35,6 +35,8 @@ internal static class GoldenEvents
         ["network.owner_changed"] = new OwnerChanged(Net, Alice, Bob, OwnerChangeCause.Succession),
         ["network.owner_changed.first"] = new OwnerChanged(Net, NodeId.Nobody, Bob, OwnerChangeCause.FirstJoiner),
         ["network.ownership_transferred"] = new OwnershipTransferred(Net, Alice, Bob, Role.Admin),
+        ["network.ownership_transferred.to_registry"] = new OwnershipTransferred(Net, Alice, NodeId.Nobody, Role.None),
+        ["cluster.held_records_changed"] = new HeldRecordsChanged(),
         ["member.kicked"] = new MemberKicked(Bob, Net, Role.Admin),
         ["member.promoted"] = new MemberPromoted(Net, Bob, Role.Member),
         ["member.promoted.pre_assignment"] = new MemberPromoted(Net, Bob, Role.Member, RoleChangeCause.PreAssignment),

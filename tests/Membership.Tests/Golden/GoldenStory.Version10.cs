@@ -10,7 +10,7 @@ internal static partial class GoldenStory
         Upgrade(10),
         Entry(
             8000,
-            Admin(41, new CreateJoinKey(Ops, 10, Verifier(4)) { Enrols = true, NodeLifetimeS = 300 }),
+            Admin(41, Permissive.JoinKey(Ops, 10, Verifier(4)) with { Enrols = true, NodeLifetimeS = 300 }),
             Admin(42, new EnrolNode(Key(40), Ops, 10, Verifier(4).Mac))),
     ];
 }

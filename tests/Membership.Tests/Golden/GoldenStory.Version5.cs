@@ -27,7 +27,7 @@ internal static partial class GoldenStory
             Keyed(Actor.Admin(1), "two", new RunTransaction(
             [
                 new RegisterNode(Key(6)),
-                new CreateNetwork { Creator = TransactionStep.NodeOf(0), Name = "new" },
+                Permissive.Network(TransactionStep.NodeOf(0), "new"),
                 new(new SetValue(Scope.Of(TransactionStep.NewNetwork, TransactionStep.NodeOf(0)), "host", "six")) { NetworkFrom = 1 },
                 new RemoveValue(Scope.Cluster, "motd"),
                 new SetValue(Ops, "motd", ValueContent.FromJson("null")),

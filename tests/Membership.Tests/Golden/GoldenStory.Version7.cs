@@ -12,7 +12,7 @@ internal static partial class GoldenStory
         Entry(
             5000,
             Admin(17, GoldenProposals.FullKey with { AuditReason = "new räck" }),
-            Node(2, 8, new CreateJoinKey(Lab, 7, Verifier(5))),
+            Node(2, 8, Permissive.JoinKey(Lab, 7, Verifier(5))),
             Admin(18, new JoinWithKey(new(4), Ops, GoldenProposals.FullKey.KeyId, Verifier(4).Mac)),
             Admin(19, new SetJoinRule(Lab, JoinRule.Approval)),
             Admin(20, new RequestJoin(new(5), Lab)),

@@ -26,7 +26,7 @@ internal static partial class GoldenStory
             1000,
             Admin(5, GoldenProposals.Managed with { Creator = new(1) }),
             Admin(6, new CreateNetwork { Creator = new(2), Name = "lab", JoinRule = JoinRule.Invite, Enterprise = true }),
-            Admin(7, new CreateNetwork { Creator = new(2), Name = "gone" }),
+            Admin(7, Permissive.Network(new(2), "gone")),
             Admin(8, new DeleteNetwork(Gone)),
             Admin(9, new SetRbacPreassignments(Ops, [new("BÖB@corp", Role.Member), new("böb@CORP", Role.Admin)]))),
         Entry(

@@ -4,6 +4,7 @@ using Membership.Audit;
 using Membership.Events;
 using Membership.Snapshots;
 using Membership.State;
+using Membership.Testing.Rules;
 using Membership.Tests.Model;
 using Xunit;
 
@@ -40,6 +41,11 @@ public sealed class GoldenTests
         [
             .. GoldenStory.LogOfVersion8, Founding, .. GoldenStory.Enrolment, .. GoldenStory.RememberedMachines, .. GoldenStory.Removals,
             .. GoldenStory.KeptExpiries,
+        ],
+        ["story.version14"] =
+        [
+            .. GoldenStory.LogOfVersion8, Founding, .. GoldenStory.Enrolment, .. GoldenStory.RememberedMachines, .. GoldenStory.Removals,
+            .. GoldenStory.KeptExpiries, .. GoldenStory.RegistryOwner,
         ],
     };
 
@@ -171,7 +177,7 @@ public sealed class GoldenTests
         Assert.Equal((300ul, 42ul, EntryTimeMs), (entry.Number, entry.Revision, entry.Time));
         Assert.Equal(("node:70000", "owner", GoldenValues.Id), (entry.Actor, entry.ActorRole, entry.RequestId));
         Assert.Equal(GoldenValues.Run(1, AuditHash.Length), entry.PreviousHash.ToArray());
-        Assert.NotEmpty(entry.Attributes);
+        Assert.Equal(entry.Action == "cluster.held_records_changed", entry.Attributes.Count == 0);
     }
 
     [Fact]
@@ -306,6 +312,14 @@ public sealed class GoldenTests
 
     [Fact]
     public void The_story_of_version_13_has_kept_expiries() => Assert.Equal(3, Play(Stories["story.version13"]).Tables.Joins.KeptExpiries.Count);
+
+    [Fact]
+    public void The_story_of_version_14_has_networks_of_the_registry_and_a_renewal()
+    {
+        var state = SnapshotReader.Read(new MemoryStream(GoldenFile.Read("story.version14.snapshot")));
+        Assert.Equal(2, state.Networks().Count(network => network.IsOwnedByRegistry));
+        Assert.Equal(state.ClusterTime, state.RenewedAt(new(12)));
+    }
 
     [Fact]
     public void The_first_founding_id_stays_until_the_state_goes_to_another_cluster()

@@ -31,7 +31,7 @@ internal sealed class LeaseLog(int seed)
         EntryFormat.WriteStateVersion(version, 12);
         Store.Apply(1, term: 1, new(version.WrittenMemory));
         Apply(0, [.. Enumerable.Range(0, Nodes).Select(_ => Register())]);
-        Apply(0, [.. RecentNodes.Take(Networks).Select(owner => new CreateNetwork { Creator = owner, Name = $"net-{owner}", Enterprise = true })]);
+        Apply(0, [.. RecentNodes.Take(Networks).Select(owner => Permissive.Network(owner, $"net-{owner}", enterprise: true))]);
         foreach (var node in RecentNodes) Apply(_random.Next(2), Lease(node));
 
         var seen = new StringBuilder();

@@ -137,7 +137,7 @@ public sealed class InvalidStateTests
         Mutation[] mutations =
         [
             .. Enumerable.Range(1, 4).Select(i => new RegisterNode(new([.. Enumerable.Repeat((byte)i, 32)]))),
-            new CreateNetwork { Creator = Owner, Name = "net", Enterprise = true },
+            Permissive.Network(Owner, "net", enterprise: true),
             new JoinNetwork(Admin, One),
             new PromoteMember(One, Admin),
             new SetJoinRule(One, JoinRule.Invite),

@@ -136,7 +136,7 @@ public sealed class LegacyRegistryTests
         var verifier = new ScenarioTokens().Verifier("sesame");
         Mutation[] withSecrets =
         [
-            new CreateNetwork { Creator = new(1), Name = "a", JoinRule = JoinRule.Token, JoinToken = verifier, AdminToken = verifier },
+            new CreateNetwork { Creator = new(1), Name = "a", JoinRule = JoinRule.Token, JoinToken = verifier, AdminToken = verifier, Enterprise = false },
             new SetJoinRule(new(1), JoinRule.Token, verifier),
             new SetNetworkAdminToken(new(1), verifier),
             new JoinNetwork(new(2), new(1), new TokenProof(4, verifier.Mac)),
@@ -157,7 +157,7 @@ public sealed class LegacyRegistryTests
 
     // Fault: an owner could leave without a successor, and pre-assigned roles could create owners.
     [Fact]
-    public void A_network_with_members_always_has_one_owner() => Tell("""
+    public void A_network_always_has_one_owner() => Tell("""
         node alice bob carol
         ----
         alice is #1
@@ -190,7 +190,7 @@ public sealed class LegacyRegistryTests
         ok node_id=alice existing=true
           node.deregistered node_id=alice networks=2
           network.left node_id=alice network_id=ops
-          network.owner_changed network_id=ops old_owner=alice new_owner=bob cause=succession
+          network.owner_changed network_id=ops old_owner=alice new_owner=#0 cause=succession
 
         as admin: deregister_node bob
         as admin: deregister_node carol
@@ -198,7 +198,6 @@ public sealed class LegacyRegistryTests
         ok node_id=bob existing=true
           node.deregistered node_id=bob networks=2
           network.left node_id=bob network_id=ops
-          network.owner_changed network_id=ops old_owner=bob new_owner=carol cause=succession
         ok node_id=carol existing=true
           node.deregistered node_id=carol networks=2
           network.left node_id=carol network_id=ops
@@ -209,9 +208,14 @@ public sealed class LegacyRegistryTests
 
         as dave: join_network dave ops
         ----
-        ok role=owner
-          network.joined node_id=dave network_id=ops role=owner
-          network.owner_changed network_id=ops old_owner=#0 new_owner=dave cause=first_joiner
+        ok role=member
+          network.joined node_id=dave network_id=ops role=member
+
+        show ops
+        ----
+        network #1 name=ops rule=open created=0s enterprise
+          owned by the registry
+          member dave joined=0s
         """);
 
     // Fault: unknown join rules and empty join tokens were accepted.
@@ -606,7 +610,7 @@ public sealed class LegacyRegistryTests
     {
         var state = new LocalState().State;
         Play(ref state, [.. Enumerable.Range(0, 40).Select(i => new RegisterNode(new([(byte)(200 - i), .. new byte[31]])))]);
-        Play(ref state, [.. Enumerable.Range(1, 40).Select(i => new CreateNetwork { Creator = new((uint)i), Name = $"n{40 - i}" })]);
+        Play(ref state, [.. Enumerable.Range(1, 40).Select(i => Permissive.Network(new((uint)i), $"n{40 - i}"))]);
 
         var (networks, nodes) = (new List<int>(), new List<int>());
         foreach (var (id, _) in state.Tables.Networks) networks.Add(id.Value);

@@ -32,7 +32,7 @@ internal static class FleetLogs
     private static readonly Generator Commands = Generators.Mix(
     [
         (6, CreateKey), (22, UseKey), (16, Depart), (10, Decide), (3, Admit), (8, ActAsManager), (3, Return), (1, JoinGenerators.LiftRemoval),
-        (1, JoinGenerators.RevokeKey),
+        (1, JoinGenerators.RevokeKey), (2, PeerGenerators.SuspendMember),
         (2, _ => Machine.Select(Command (machine) => Request.Register(machine))),
         (2, _ => Machine.SelectMany(_ => Gen.Elements("m3", "m4", "key1", "key2"), Command (machine, pair) => Request.RotateKey(machine, pair))),
         (9, _ => Gen.Elements(2_000, 10_000, 10_000).Select(Command (ms) => new Advance(ms))),
@@ -43,8 +43,8 @@ internal static class FleetLogs
         from second in Gen.Elements(first, Math.Max(first, 11), Math.Max(first, 11))
         from early in Continue(History.Of(Small, [new Upgrade(first), .. Opening]), 20)
         from late in Continue(Raise(early, second), 20)
-        from skipsVersion12 in Chance(30)
-        from released in skipsVersion12 ? Gen.Constant(late) : Continue(Raise(late, 12), 30)
+        from third in Gen.Elements<uint>(0, 12, 12, 13)
+        from released in third == 0 ? Gen.Constant(late) : Continue(Raise(late, third), 30)
         from history in Continue(Raise(released, MembershipState.NewestVersion), 60)
         select history,
         Shrink.Smaller).Convert(history => new Log(history), log => log.History);
@@ -60,6 +60,7 @@ internal static class FleetLogs
         Case("an admin lifts a removal", step => step.Emitted<RemovalLifted>().Any()),
         Case("a key replaces some terms, but not all", step => IsNewest(step) && step.Emitted<MemberTagsChanged>().Any()
             && step.Sent<EnrolNode>().Any(sent => sent.Outcome.Results is { Flag: true, Network.IsBackbone: false })),
+        Case("a suspended machine enrols", step => IsNewest(step) && step.Had<EnrolNode>(Code.Suspended)),
         Case("a node returns with its fixed expiry", step => step.Emitted<NodeRegistered>().Any() && step.Emitted<NodeExpirySet>().Any()),
         Case("the upgrade keeps an expiry", step => step.Command is Upgrade && !step.After.Tables.Joins.KeptExpiries.IsEmpty),
         Case("a guest is refused", step => step.Outcomes is [{ Code: Code.RoleRequired, Results.Number: > 0 }]),
@@ -90,12 +91,13 @@ internal static class FleetLogs
         from enrols in Chance(65)
         from sender in enrols ? Gen.Constant(Request.Admin) : Gen.OneOf(Gen.Constant(Request.Admin), Manager(pick, network))
         from uses in Gen.Elements<uint>(0, 0, 0, 1)
-        from tag in Gen.Elements("web", "db")
+        from tags in Gen.Elements<string[]>(["web"], ["db"], [])
         from lifetime in Gen.Elements<uint>(0, 0, 30, 90)
         from lease in enrols ? Gen.Elements<uint>(0, 0, 20, 60) : Gen.Constant(0u)
         let terms = Field.Of<CreateJoinKey>(
-            $"uses={uses} tags={tag} member_lifetime={lifetime}s{(enrols ? $" enrols node_lifetime={lease}s" : "")}",
-            m => m with { Uses = uses, Tags = [tag], MemberLifetimeS = lifetime, Enrols = enrols, NodeLifetimeS = lease })
+            $"uses={uses}{string.Concat(tags.Select(tag => $" tags={tag}"))} member_lifetime={lifetime}s"
+                + (enrols ? $" enrols node_lifetime={lease}s" : ""),
+            m => m with { Uses = uses, Tags = [.. tags], MemberLifetimeS = lifetime, Enrols = enrols, NodeLifetimeS = lease })
         select (Command)(Request.CreateKey(network, (uint)KeysOf(pick).Length + 1).With(terms) with { Sender = sender });
 
     private static Gen<Command> UseKey(Picker pick) => KeysOf(pick) is not [_, ..] keys ? CreateKey(pick) :

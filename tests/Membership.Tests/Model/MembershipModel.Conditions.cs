@@ -60,6 +60,9 @@ internal sealed partial class MembershipModel
             subject => _changes.TryGetValue(subject.Scope, out var old) && old.Fields.Equals(subject.Fields) ? old : (subject.Fields, Revision));
     }
 
+    private void IgnoreChanges() => _changes = Subjects().Where(subject => _changes.ContainsKey(subject.Scope))
+        .ToDictionary(subject => subject.Scope, subject => (subject.Fields, _changes[subject.Scope].Since));
+
     private IEnumerable<(Scope Scope, object Fields)> Subjects()
     {
         foreach (var node in Nodes)
@@ -68,7 +71,7 @@ internal sealed partial class MembershipModel
         {
             var id = new NetworkId(n.Id);
             var lists = $"{string.Join(',', n.AllowedPorts)} {Convert.ToHexString(n.ExprPolicy)} {string.Join(',', n.PreAssignments)}"
-                + $" {string.Join(',', n.Pairs)}";
+                + $" {string.Join(',', n.Pairs)} {n.IsOwnedByRegistry}";
             yield return (id, (n.Name, n.JoinRule, n.Enterprise, n.JoinToken?.Version, n.AdminToken?.Version, n.MaxMembers, n.Description, lists));
             foreach (var member in n.Members)
                 yield return (Scope.Of(id, new(member.Node)), (member.Role, string.Join(',', member.Tags), member.End, member.IsSuspended));

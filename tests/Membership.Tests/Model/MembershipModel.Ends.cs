@@ -36,8 +36,7 @@ internal sealed partial class MembershipModel
         Leftovers = Leftovers.ConvertAll(left => left with { End = left.End + offset });
 
         // The dates stay the same, so no record counts as changed.
-        _changes = Subjects().Where(subject => _changes.ContainsKey(subject.Scope))
-            .ToDictionary(subject => subject.Scope, subject => (subject.Fields, _changes[subject.Scope].Item2));
+        IgnoreChanges();
     }
 
     private int MembershipsOf(uint node) => Networks.Count(network => network.Member(node) is not null) + Leftovers.Count(left => left.Node == node);
@@ -118,7 +117,8 @@ internal sealed partial class MembershipModel
         }
 
         if (IsAdmin && HasDates) node.LifetimeMaxS = lifetime ?? node.LifetimeMaxS;
-        RenewLease(node);
+        if (IsAdmin && lifetime is not null) RestartLease(node);
+        else RenewLease(node);
         RevokeTokensOf(node.Id);
         _results = new(Node: id, Number: DateOf(node.End));
         return Code.Ok;
@@ -126,6 +126,13 @@ internal sealed partial class MembershipModel
 
     private void RenewLease(ModelNode node)
     {
+        if (Version >= 14) node.RenewedAt = Time;
+        RestartLease(node);
+    }
+
+    private void RestartLease(ModelNode node)
+    {
+        if (node.LifetimeS == 0) node.RenewedAt = null;
         if (node.LifetimeS > 0 && HasDates) MoveLeases(-RenewalWait, after: Time);
         if (node.LifetimeS > 0) RenewalWait = 0;
         node.RenewedEnd = EndIn(node.LifetimeS * 1000L);

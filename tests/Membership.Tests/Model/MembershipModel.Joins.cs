@@ -90,7 +90,8 @@ internal sealed partial class MembershipModel
         if (Network(m.Network) is not { } network) return Code.JoinTokenInvalid;
         if (node is not null && network.Member(node.Id) is not null) return EnrolAgain(m, network, node);
         if (ShownKey(m.Network, m.KeyId, m.Proof, m.PublicKey, node) is not { Made.Enrols: true } key) return Code.JoinTokenInvalid;
-        if (node is { IsSuspended: true }) return Code.Suspended;
+        if (node is { IsSuspended: true }) return RejectSuspended(m);
+        if (Version >= 14 && network.Removals.GetValueOrDefault(m.PublicKey)?.Cause == RemovalCause.Suspended) return RejectSuspended(m);
         if (network.IsFull) return Code.NetworkFull;
         if (node is not null && IsAtItsLimit(new(node.Id))) return Code.TooManyMemberships;
         if (node is null)
@@ -118,6 +119,7 @@ internal sealed partial class MembershipModel
         if (IsSuspended(network, node.Id))
         {
             // A suspended member needs the same proof, but no key takes effect.
+            if (Version >= 14) return key is not null || used.Exists(held => held.Enrols) ? RejectSuspended(m) : Code.JoinTokenInvalid;
             if (key is not null && !used.Exists(held => held.Enrols)) return Enrolled(network, node, wasMember: true, isApplied: false);
             key = null;
         }
@@ -135,9 +137,15 @@ internal sealed partial class MembershipModel
         var last = used.FindLast(held => held.Enrols);
         if (last.Id != m.KeyId || last.End is null || key is null) return Enrolled(network, node, wasMember: true, last.Id == m.KeyId && last.End is null);
 
-        bool?[] again = [OfferLifetime(network, key, node), OfferTags(network, key, member), HasExpiryOf(key, member) || MayReplaceExpiry(member)];
+        bool?[] again = [OfferLifetime(network, key, node), OfferTags(network, key, member), HasExpiryOf(key, member) || MayReplaceExpiry(key, member)];
         if (!again.Contains(false)) Remember(network, key, node);
         return Enrolled(network, node, wasMember: true, isApplied: !again.Contains(false));
+    }
+
+    private Code RejectSuspended(EnrolNode m)
+    {
+        if (Version >= 14) _suspendedMachine = m.PublicKey;
+        return Code.Suspended;
     }
 
     private Code Enrolled(ModelNetwork network, ModelNode node, bool wasMember, bool isApplied)
@@ -168,9 +176,9 @@ internal sealed partial class MembershipModel
 
     private bool? OfferTags(ModelNetwork network, ModelJoinKey key, ModelMember member)
     {
-        if (member.Tags.SequenceEqual(key.Tags)) return null;
+        if (member.Tags.SequenceEqual(key.Tags) || LeavesTagsAlone(key)) return null;
         if (member.TagsSetter.Kind is not (SetterKind.Nobody or SetterKind.JoinKey)) return false;
-        if (key.Made.MemberLifetimeS > 0 && !MayReplaceExpiry(member)) return false;
+        if (key.Made.MemberLifetimeS > 0 && !MayReplaceExpiry(key, member)) return false;
         GiveTags(network, member, key.Tags);
         member.TagsSetter = new(SetterKind.JoinKey);
         return true;
@@ -179,7 +187,7 @@ internal sealed partial class MembershipModel
     private bool? OfferExpiry(ModelNetwork network, ModelJoinKey key, ModelMember member)
     {
         if (HasExpiryOf(key, member)) return null;
-        if (!MayReplaceExpiry(member)) return false;
+        if (!MayReplaceExpiry(key, member)) return false;
         (var end, member.ExpirySetter) = WithinKept(network, member, (EndIn(key.Made.MemberLifetimeS * 1000L), member.ExpirySetter));
         if (end == member.End) return false;
         GiveEnd(network, member, end);
@@ -188,7 +196,15 @@ internal sealed partial class MembershipModel
 
     private bool HasExpiryOf(ModelJoinKey key, ModelMember member) => member.End == EndIn(key.Made.MemberLifetimeS * 1000L);
 
-    private static bool MayReplaceExpiry(ModelMember member) => member is { Role: Role.Member, ExpirySetter.Kind: SetterKind.JoinKey };
+    private bool LeavesTagsAlone(ModelJoinKey key) => Version >= 14 && key.Tags.Count == 0;
+
+    private bool MayReplaceExpiry(ModelJoinKey key, ModelMember member)
+    {
+        if (member is not { Role: Role.Member, ExpirySetter.Kind: SetterKind.JoinKey }) return false;
+        var keepsTagsOfKey = LeavesTagsAlone(key) && member is { Tags.Count: > 0, TagsSetter.Kind: SetterKind.JoinKey };
+        var extends = (EndIn(key.Made.MemberLifetimeS * 1000L) ?? long.MaxValue) > member.End;
+        return !(keepsTagsOfKey && extends);
+    }
 
     private Code Lift(LiftRemoval m)
     {
@@ -257,7 +273,7 @@ internal sealed partial class MembershipModel
         if (HasLifetimeOf(key, node)) return;
         if (node.LifetimeS != key.Made.NodeLifetimeS) Own("node.ephemeral_set", ("node_id", node.Id), ("lifetime_s", key.Made.NodeLifetimeS));
         node.LifetimeS = node.LifetimeMaxS = key.Made.NodeLifetimeS;
-        RenewLease(node);
+        RestartLease(node);
         RevokeTokensOf(node.Id);
     }
 

@@ -21,10 +21,10 @@ internal sealed partial class MembershipModel
         return Code.Ok;
     }
 
-    /// <summary>Adds a member. The first member becomes the owner, regardless of pre-assigned roles.</summary>
+    /// <summary>Adds a member. Before state version 14, the first member becomes the owner, regardless of pre-assigned roles.</summary>
     private ModelMember Admit(ModelNetwork network, ModelNode node, Role? given = null, uint? key = null)
     {
-        var isFirst = network.Members.Count == 0;
+        var isFirst = Version < 14 && network.Members.Count == 0;
         var role = isFirst ? Role.Owner : given ?? PreAssigned(network, node) ?? Role.Member;
         network.Members.Add(NewMember(node.Id, role));
         var wasSuspended = ModelRemovals.IsSuspended(network, node);
@@ -85,13 +85,27 @@ internal sealed partial class MembershipModel
         else RememberEnd(network, Node(new(node))!, departure.IsByCaller);
         var pair = Node(new(node))!.Key;
         if (Version >= 13 && Kept.Find(pair, network.Id) is null) Kept.Keep(pair, network.Id, member.ImposedEnd, member.ExpirySetter);
-        if (IsSuspended(network, node) || DoTokensEndWith(network, member)) EndTokens(network, node);
+        var isRemoved = Version >= 14 && (departure.IsByCaller || departure.IsCleanup);
+        if (isRemoved || IsSuspended(network, node) || DoTokensEndWith(network, member)) EndTokens(network, node);
         network.Members.Remove(member);
         EndValuesWithoutScope();
         DropKeysOf(network, node, "creator_left");
-        if (member.Role != Role.Owner || network.Members.Where(left => !IsExpired(left)).MinBy(left => RankAsHeir(network, left)) is not { } heir) return;
-        heir.Role = Role.Owner;
-        OwnerChanged(network, node, heir.Node, "succession");
+        if (member.Role == Role.Owner) Succeed(network, node);
+    }
+
+    private void Succeed(ModelNetwork network, uint formerOwner)
+    {
+        var heir = network.Members.Where(left => MaySucceed(network, left)).MinBy(left => RankAsHeir(network, left));
+        if (heir is null && Version < 14) return;
+        heir?.Role = Role.Owner;
+        network.IsOwnedByRegistry = heir is null;
+        OwnerChanged(network, formerOwner, heir?.Node ?? 0, "succession");
+    }
+
+    private bool MaySucceed(ModelNetwork network, ModelMember member)
+    {
+        if (IsExpired(member)) return false;
+        return Version < 14 || (member is { Role: Role.Admin, ImposedEnd: null } && !IsSuspended(network, member.Node));
     }
 
     /// <summary>The member with the lowest rank succeeds an owner. Among equals, the first member wins.</summary>
@@ -157,28 +171,40 @@ internal sealed partial class MembershipModel
 
     private Code Transfer(TransferOwnership m)
     {
-        if (Fields(m.Network, m.NewOwner, m.Node) is not Code.Ok and var fault) return fault;
+        if (m.ToRegistry && !m.NewOwner.IsNobody) return Code.InvalidArgument;
+        if (Fields(m.Network, m.ToRegistry ? null : m.NewOwner, m.Node) is not Code.Ok and var fault) return fault;
         if (OwnerGate(m.Network, m.Node) is not Code.Ok and var refusal) return refusal;
         var network = Network(m.Network)!;
+        if (!IsAdmin && (m.ToRegistry || network.IsOwnedByRegistry)) return Code.AdminRequired;
+
+        _results = new(Node: new(network.Owner?.Node ?? 0));
+        if (m.ToRegistry)
+        {
+            if (network.IsOwnedByRegistry) return Code.AlreadyOwner;
+            HandOver(network, successor: null);
+            return Code.Ok;
+        }
+
         if (!network.Enterprise) return Code.EnterpriseRequired;
         if (network.Member(m.NewOwner.Value) is not { } successor) return Code.NotAMember;
         if (successor.Role == Role.Owner) return Code.AlreadyOwner;
         if (IsSuspended(network, successor.Node)) return Code.Suspended;
         if (!HasGuests && OutlastsActor(network, successor)) return Code.RoleRequired;
 
-        _results = new(Node: new(network.Owner!.Node));
         HandOver(network, successor);
         return Code.Ok;
     }
 
-    private void HandOver(ModelNetwork network, ModelMember successor)
+    /// <summary>Hands a network to a member, or to the registry for null.</summary>
+    private void HandOver(ModelNetwork network, ModelMember? successor)
     {
-        var owner = network.Owner!;
+        var owner = network.Owner;
         Own(
-            "network.ownership_transferred", ("network_id", network.Id), ("old_owner", owner.Node),
-            ("new_owner", successor.Node), ("new_owner_old_role", successor.Role));
-        owner.Role = Role.Admin;
-        successor.Role = Role.Owner;
+            "network.ownership_transferred", ("network_id", network.Id), ("old_owner", owner?.Node ?? 0),
+            ("new_owner", successor?.Node ?? 0), ("new_owner_old_role", successor?.Role ?? Role.None));
+        owner?.Role = Role.Admin;
+        successor?.Role = Role.Owner;
+        network.IsOwnedByRegistry = successor is null;
     }
 
     private Code ChangeTags(NetworkId network, NodeId node, IReadOnlyList<string> given, NodeId? claimed, Func<List<string>, IEnumerable<string>> change)

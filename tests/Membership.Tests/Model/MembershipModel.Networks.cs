@@ -15,9 +15,13 @@ internal sealed partial class MembershipModel
         if (!IsRule(m.JoinRule)) return Code.JoinRuleInvalid;
         if (m.JoinRule == JoinRule.Token && m.JoinToken is null) return Code.TokenRequired;
         if (m.JoinRule is JoinRule.Invite or JoinRule.Approval && !m.Enterprise) return Code.EnterpriseRequired;
-        if (Node(m.Creator) is null) return Code.NodeNotFound;
-        if (IsSuspended(null, m.Creator.Value)) return Code.Suspended;
-        if (IsAtItsLimit(m.Creator)) return Code.TooManyMemberships;
+        if (m.Creator is { } creator)
+        {
+            if (Node(creator) is null) return Code.NodeNotFound;
+            if (IsSuspended(null, creator.Value)) return Code.Suspended;
+            if (IsAtItsLimit(creator)) return Code.TooManyMemberships;
+        }
+
         if (Networks.Any(network => network.Name == m.Name)) return Code.NameTaken;
         if (LastNetworkId >= Limits.MaxNetworkId && FreedNetworkIds.Count == 0) return Code.IdSpaceExhausted;
 
@@ -28,17 +32,18 @@ internal sealed partial class MembershipModel
             JoinRule = m.JoinRule,
             Enterprise = m.Enterprise,
             CreatedAt = Time,
+            IsOwnedByRegistry = m.Creator is null,
             JoinToken = m.JoinRule == JoinRule.Token ? new(Revision, m.JoinToken!.Value) : null,
             AdminToken = m.AdminToken is { } verifier ? new(Revision, verifier) : null,
             Rules = m.Rules,
             ExprPolicy = m.ExprPolicy.ToArray(),
         };
-        created.Members.Add(NewMember(m.Creator.Value, Role.Owner));
+        if (m.Creator is { } owner) created.Members.Add(NewMember(owner.Value, Role.Owner));
         Networks.Add(created);
         _results = new(Network: new(created.Id));
         Own(
             "network.created", ("network_id", created.Id), ("name", m.Name), ("join_rule", m.JoinRule),
-            ("creator_node_id", m.Creator), ("enterprise", m.Enterprise), ("managed", m.Rules is not null));
+            ("creator_node_id", m.Creator?.Value ?? 0), ("enterprise", m.Enterprise), ("managed", m.Rules is not null));
         return Code.Ok;
     }
 

@@ -12,6 +12,7 @@ internal sealed partial class MembershipModel
         if (Nodes.Find(node => node.Key == m.PublicKey) is { } existing)
         {
             if (m.RequireNew) return Code.KeyInUse;
+            if (Version >= 14 && m.ExternalId is not (null or "") && m.ExternalId != existing.ExternalId) return Code.KeyInUse;
             _results = new(Node: new(existing.Id), Flag: true);
             return Code.Ok;
         }
@@ -36,7 +37,8 @@ internal sealed partial class MembershipModel
 
         if (Version < 9) Own("node.deregistered", ("node_id", node.Id));
         else Own("node.deregistered", ("node_id", node.Id), ("networks", 1 + Networks.Count(network => network.Member(node.Id) is not null)));
-        Forget(node, new(IsAdmin && !m.AllowReturn ? RemovalCause.Deregistered : RemovalCause.None, EndsNode: true, IsChosen: !IsAdmin));
+        var cause = IsAdmin && !m.AllowReturn ? RemovalCause.Deregistered : RemovalCause.None;
+        Forget(node, new(cause, EndsNode: true, IsChosen: !IsAdmin) { IsCleanup = IsAdmin && m.AllowReturn });
         return Code.Ok;
     }
 

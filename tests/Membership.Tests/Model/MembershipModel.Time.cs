@@ -22,8 +22,16 @@ internal sealed partial class MembershipModel
         if (Version < 9 && version >= 9) ConvertEndsToDates();
         if (Version < 12 && version >= 12) new ModelMigration(this).Run();
         if (Version < 13 && version >= 13) Kept.CopyFromRemovals();
+        if (Version < 14 && version >= 14) HandOwnerlessNetworksToRegistry();
         Version = version;
         NoteChanges();
+    }
+
+    // An upgrade takes no revision, so no record counts as changed.
+    private void HandOwnerlessNetworksToRegistry()
+    {
+        foreach (var network in Networks) network.IsOwnedByRegistry = network.Owner is null;
+        IgnoreChanges();
     }
 
     private void MoveTime(long leaderTime)
@@ -47,6 +55,7 @@ internal sealed partial class MembershipModel
     {
         if (HasDates) MoveLeases(_leaderTime - Time, after: -1);
         Time = _leaderTime;
+        foreach (var node in Nodes.Where(node => node.RenewedAt > Time)) node.RenewedAt = null;
         SessionFloorTime = Math.Max(SessionFloorTime, SessionTime);
     }
 

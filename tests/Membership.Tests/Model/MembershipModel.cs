@@ -13,6 +13,7 @@ internal sealed partial class MembershipModel(Limits limits)
     private string _actorRole = "";
     private MutationResults _results;
     private MutationResults _refusal;
+    private PublicKey? _suspendedMachine;
     private readonly List<string> _ownEvents = [];
     private readonly List<(ushort Network, uint Target, string Event)> _inviteEvents = [];
     private readonly List<(ushort Network, string Event)> _successionEvents = [];
@@ -119,10 +120,11 @@ internal sealed partial class MembershipModel(Limits limits)
         return new(Code.InvalidArgument, Revision);
     }
 
-    /// <summary>Step (5): the command itself. A rejected command changes nothing.</summary>
+    /// <summary>Step (5): the command itself. A rejected command changes nothing, except for the lease of a suspended machine that enrols.</summary>
     private Outcome Decide(Proposal proposal)
     {
         _actor = proposal.Actor;
+        _suspendedMachine = null;
         _isAudited = Version >= 11 && (proposal.Mutation.AuditReason ?? proposal.Mutation.OnBehalfOf) is not null;
         var events = new List<(string Role, string Text)>();
         var outcome = DecodingNow(proposal.Mutation) is not Code.Ok and var fault ? new(fault, Revision)
@@ -130,6 +132,7 @@ internal sealed partial class MembershipModel(Limits limits)
             : proposal.Mutation.OnBehalfOf is { } person && !IsDescription(person) ? new(Code.InvalidArgument, Revision)
             : proposal.Mutation is RunTransaction transaction ? Transact(transaction, events)
             : Run(proposal.Mutation, events);
+        if (Nodes.Find(node => node.Key == _suspendedMachine) is { } suspended) RenewLease(suspended);
         if (!outcome.IsOk) return outcome;
 
         if (_isAudited && events.Count == 0) events.Add((proposal.Mutation is RunTransaction ? RoleOfKind : _actorRole, RecordOf(proposal.Mutation, outcome)));
@@ -162,6 +165,7 @@ internal sealed partial class MembershipModel(Limits limits)
         { Kind: >= MutationKind.SetMember } when Version < 7 => Code.UnknownCommand,
         EnrolNode when Version < 10 => Code.UnknownCommand,
         LiftRemoval or SetPeerRules or SetMemberSuspended or SetNodeSuspended or AllocateValue when Version < 12 => Code.UnknownCommand,
+        CreateNetwork { Creator: null } or TransferOwnership { ToRegistry: true } when Version < 14 => Code.InvalidArgument,
         DeregisterNode { AllowReturn: true } when Version < 12 => Code.InvalidArgument,
         RegisterNode { RequireNew: true } when Version < 11 => Code.InvalidArgument,
         CreateJoinKey { Enrols: true } when Version < 10 => Code.InvalidArgument,

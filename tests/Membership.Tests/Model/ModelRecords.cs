@@ -17,6 +17,8 @@ internal sealed class ModelNode
 
     public long? RenewedEnd { get; set; }
 
+    public long? RenewedAt { get; set; }
+
     public uint LifetimeS { get; set; }
 
     public uint LifetimeMaxS { get; set; }
@@ -69,6 +71,7 @@ internal sealed class ModelNetwork
     public required JoinRule JoinRule { get; set; }
     public required bool Enterprise { get; set; }
     public required long CreatedAt { get; init; }
+    public bool IsOwnedByRegistry { get; set; }
     public VersionedVerifier? JoinToken { get; set; }
     public VersionedVerifier? AdminToken { get; set; }
     public uint MaxMembers { get; set; }
@@ -137,6 +140,9 @@ internal sealed record ModelRemoval(RemovalCause Cause, uint Node, long At, ulon
 internal sealed record ModelDeparture(RemovalCause Cause = RemovalCause.None, bool EndsNode = false, bool IsChosen = false)
 {
     public bool IsByCaller => Cause != RemovalCause.None;
+
+    /// <summary>True when another caller ends the node, but allows the machine to return.</summary>
+    public bool IsCleanup { get; init; }
 }
 
 internal sealed record ModelPool(uint Last, ImmutableList<uint> Released);

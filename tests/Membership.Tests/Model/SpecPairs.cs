@@ -28,6 +28,9 @@ internal static class SpecPairs
         // Only the sweep yields this event.
         ("event", EventRow.KeyOf("node.deregistered", "expired")),
 
+        // Up to state version 13, the first member of an empty network becomes its owner.
+        ("event", EventRow.KeyOf("network.owner_changed", "first_joiner")),
+
         // Earlier state versions cannot decode a later field.
         ("register_node", "invalid_argument"),
         ("correct_cluster_time", "invalid_argument"),

@@ -24,6 +24,7 @@ internal static class StateView
                 network.Id, network.Name, network.JoinRule, network.Enterprise, network.CreatedAt, network.JoinToken,
                 network.AdminToken, network.MaxMembers, network.AllowedPorts, network.Description, network.Rules);
             view.Add(("peer rules", string.Join(", ", network.Pairs)));
+            view.Add(("owned by the registry", network.IsOwnedByRegistry));
             if (network.ExprPolicy.Length > 0) view.Add($"  policy {Convert.ToHexString(network.ExprPolicy)}");
             foreach (var waiting in network.PreAssignments.OrderBy(waiting => MembershipModel.Folded(waiting.ExternalId), StringComparer.Ordinal))
                 view.Add($"  waits {waiting.ExternalId} {waiting.Role}");
@@ -52,7 +53,7 @@ internal static class StateView
             foreach (var used in node.UsedKeys) view.Add(new UsedJoinKey(new(new(used.Network), used.Id), used.Enrols, used.End ?? ExpiryTables.Never));
             view.Add((node.LifetimeSetter, node.IsSuspended));
             var expiry = new StoredNodeExpiry(node.FixedEnd ?? ExpiryTables.Never, node.LifetimeS, node.RenewedEnd ?? ExpiryTables.Never);
-            view.Add(expiry with { LifetimeMaxS = node.LifetimeMaxS });
+            view.Add(expiry with { LifetimeMaxS = node.LifetimeMaxS, RenewedAt = node.RenewedAt ?? 0 });
             view.AddChange(model.UnchangedSince(new NodeId(node.Id)));
         }
 
@@ -145,6 +146,7 @@ internal static class StateView
             network.AdminToken, (uint)network.Policy.MaxMembers, network.Policy.AllowedPorts, network.Policy.Description,
             network.Rules);
         view.Add(("peer rules", network.PeerRules.ToString()));
+        view.Add(("owned by the registry", network.IsOwnedByRegistry));
         if (t.ExprPolicies.TryGetValue(id, out var document)) view.Add($"  policy {Convert.ToHexString(document.Span)}");
         var (from, to) = Ranges.PreAssignments(id);
         foreach (var (_, waiting) in t.PreAssignments.Between(from, to)) view.Add($"  waits {waiting.ExternalId} {waiting.Role}");

@@ -67,8 +67,8 @@ internal sealed class Contractor(uint version)
     public HashSet<string> Play((Act Act, int Number)[] moves)
     {
         _local.Register(1);
-        _local.Change(new CreateNetwork { Creator = new(1), Name = "net", Enterprise = true });
-        _local.Change(Enumerable.Range(1, KeyCount).Select(id => new CreateJoinKey(Net, (uint)id, Plays.Secret(id))
+        _local.Change(Permissive.Network(new(1), "net", enterprise: true));
+        _local.Change(Enumerable.Range(1, KeyCount).Select(id => Permissive.JoinKey(Net, (uint)id, Plays.Secret(id)) with
         {
             Enrols = id > 1, MemberLifetimeS = id % 3 == 0 ? 50u : 0, NodeLifetimeS = id % 2 == 0 ? 30u : 0,
         }));
@@ -93,18 +93,18 @@ internal sealed class Contractor(uint version)
         var date = seconds == 0 ? Never : _local.Clock + (seconds * 1000L);
         if (act == Act.Enrol) UseKey(new EnrolNode(Pair, Net, (uint)number, Plays.Secret(number).Mac));
         if (act == Act.Join) UseKey(new JoinWithKey(Node, Net, (uint)number, Plays.Secret(number).Mac));
-        if (act == Act.Register) _local.Send(new RegisterNode(Pair));
+        if (act == Act.Register) _ = _local.Send(new RegisterNode(Pair));
         if (act == Act.Rotate && _local.Send(new RotateNodeKey(Node, Plays.Pair(_pair + 1))).IsOk) _pair++;
         if (act == Act.SetMember && !IsMember && _local.Send(new SetMember(Net, Node, Role.Member)).IsOk) StartAfresh();
         if (act == Act.MemberDate && _local.Send(new SetMemberExpiry(Net, Node, expiry)).IsOk) _memberDate = date;
         if (act == Act.NodeDate && _local.Send(new SetNodeExpiry(Node, expiry)).IsOk) _nodeDate = date;
         if (act == Act.SetTokens && IsMember) SetTokens();
-        if (act == Act.Leave) _local.Send(new LeaveNetwork(Node, Net), Itself);
-        if (act == Act.Kick) _local.Send(new KickMember(Net, Node));
-        if (act == Act.SignOff) _local.Send(new DeregisterNode(Node), Itself);
-        if (act is Act.Deregister or Act.CleanUp) _local.Send(new DeregisterNode(Node) { AllowReturn = act == Act.CleanUp });
-        if (act == Act.Suspend) _local.Send(new SetMemberSuspended(Net, Node, number % 2 == 0));
-        if (act == Act.SuspendNode) _local.Send(new SetNodeSuspended(Node, number % 4 == 0));
+        if (act == Act.Leave) _ = _local.Send(new LeaveNetwork(Node, Net), Itself);
+        if (act == Act.Kick) _ = _local.Send(new KickMember(Net, Node));
+        if (act == Act.SignOff) _ = _local.Send(new DeregisterNode(Node), Itself);
+        if (act is Act.Deregister or Act.CleanUp) _ = _local.Send(new DeregisterNode(Node) { AllowReturn = act == Act.CleanUp });
+        if (act == Act.Suspend) _ = _local.Send(new SetMemberSuspended(Net, Node, number % 2 == 0));
+        if (act == Act.SuspendNode) _ = _local.Send(new SetNodeSuspended(Node, number % 4 == 0));
         if (act == Act.Lift) Lift();
         if (act == Act.Wait) _local.Pass(40_000);
         if (act == Act.Snapshot) _local.Restart();
@@ -121,9 +121,9 @@ internal sealed class Contractor(uint version)
 
     private void SetTokens()
     {
-        _local.Send(new SetMember(Net, Node, Role.Owner));
+        _ = _local.Send(new SetMember(Net, Node, Role.Owner));
         if (_local.Send(new SetNetworkAdminToken(Net, Token), Itself).IsOk) (_tokenSetter, _tokenDate) = (Node, Never);
-        _local.Send(new SetJoinRule(Net, JoinRule.Token, Token), Itself);
+        _ = _local.Send(new SetJoinRule(Net, JoinRule.Token, Token), Itself);
         _local.Change(new SetMember(Net, new(1), Role.Owner), new SetMember(Net, Node, Role.Member));
     }
 

@@ -53,7 +53,8 @@ public sealed partial class DateProperties(ITestOutputHelper output) : HistoryPr
             }
         },
         ("a date outlasts an outage", step => GapOf(step) > 120_000 && Shown(step.After).Any(member => member.ExpiresAt > 0)),
-        ("a date passes during a long gap", step => IsHeld(step.After) && step.After.MemberCount < step.Before.MemberCount && step.Events.IsEmpty),
+        ("a date passes during a long gap", step => IsHeld(step.After) && step.After.MemberCount < step.Before.MemberCount
+            && step.Events.All(applied => applied.Event is HeldRecordsChanged)),
         ("a held member returns", step => GapOf(step) < 0 && step.After.MemberCount > step.Before.MemberCount + step.Emitted<NetworkJoined>().Count()),
         ("an admin ends a hold", step => step.Had<CorrectClusterTime>(Code.Ok, correct => correct.Confirms) && IsHeld(step.Before) && !IsHeld(step.After)),
         ("a record is removed after its date", step => step.Events.Any(applied => ExpiredBy(applied.Event) is not null)));
@@ -131,6 +132,7 @@ public sealed partial class DateProperties(ITestOutputHelper output) : HistoryPr
         Histories.Of(
             Outages with { Length = 20 },
             Request.SetAdminToken("red") with { Sender = "n1" },
+            Request.SetMember("red", "n2", Role.Admin),
             Request.SetMemberExpiry("red", "n1", TimeSpan.FromMinutes(10))),
         step =>
         {
@@ -144,7 +146,8 @@ public sealed partial class DateProperties(ITestOutputHelper output) : HistoryPr
 
             Assert.Equal(Code.Ok, history.Then(Request.Transaction(Request.Admin, conditions, [])).Steps[^1].Outcomes[0].Code);
         },
-        ("the successor of a held owner is read", step => IsHeld(step.After) && step.Events.IsEmpty && step.After.Networks().Any(network =>
+        ("the successor of a held owner is read", step => IsHeld(step.After) && step.Events.All(applied => applied.Event is HeldRecordsChanged)
+            && step.After.Networks().Any(network =>
             step.After.Members(network.Id).Any(one => one.Role == Role.Owner && step.Before.Member(network.Id, one.Address.Node)?.Role < Role.Owner))));
 
     [SeededProperty(40)]

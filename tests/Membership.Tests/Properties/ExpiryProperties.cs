@@ -46,7 +46,7 @@ public sealed class ExpiryProperties(ITestOutputHelper output) : LifetimePropert
         var local = new LocalState(Limits.Production with { ExpiredMax = 1 });
         local.Register(2);
         local.Change(
-            new CreateNetwork { Creator = setter, Name = "own", Enterprise = true }, new CreateNetwork { Creator = other, Name = "other", Enterprise = true },
+            Permissive.Network(setter, "own", enterprise: true), Permissive.Network(other, "other", enterprise: true),
             new SetMember(new(2), setter, Role.Member), new SetMemberExpiry(new(2), setter, TimeSpan.FromSeconds(30)),
             new SetNodeExpiry(setter, TimeSpan.FromMinutes(1)));
         var set = local.Send(new SetNetworkAdminToken(network, new(default, new(new byte[32]))), Actor.ForNode(setter));

@@ -59,8 +59,8 @@ internal sealed class MachineWithKeys(MachineWithKeys.Setting setting)
     public void Play((Act Act, uint Key)[] moves)
     {
         _local.Register(1);
-        _local.Change(new CreateNetwork { Creator = new(1), Name = "net", Enterprise = true }, new CreateNetwork { Creator = new(1), Name = "other" });
-        _local.Change(setting.Keys.Select((key, i) => new CreateJoinKey(Net, (uint)i + 1, Plays.Secret(i + 1))
+        _local.Change(Permissive.Network(new(1), "net", enterprise: true), Permissive.Network(new(1), "other"));
+        _local.Change(setting.Keys.Select((key, i) => Permissive.JoinKey(Net, (uint)i + 1, Plays.Secret(i + 1)) with
         {
             Enrols = true, Uses = key.Uses, Tags = key.Tag == "" ? [] : [key.Tag], MemberLifetimeS = key.LifetimeS, NodeLifetimeS = key.LeaseS,
         }));
@@ -69,10 +69,10 @@ internal sealed class MachineWithKeys(MachineWithKeys.Setting setting)
             if (act == Act.Show) Show(key);
             if (act == Act.Wait) _local.Pass(20_000);
             if (act == Act.Kick && _local.Send(new KickMember(Net, Node)).IsOk) _barred.UnionWith(KeysOfRemoval());
-            if (act == Act.Leave) _local.Send(new LeaveNetwork(Node, Net), Actor.ForNode(Node, 0));
-            if (act == Act.Promote) _local.Send(new PromoteMember(Net, Node));
-            if (act == Act.JoinOther) _local.Send(new JoinNetwork(Node, Other));
-            if (act == Act.LeaveOther) _local.Send(new LeaveNetwork(Node, Other));
+            if (act == Act.Leave) _ = _local.Send(new LeaveNetwork(Node, Net), Actor.ForNode(Node, 0));
+            if (act == Act.Promote) _ = _local.Send(new PromoteMember(Net, Node));
+            if (act == Act.JoinOther) _ = _local.Send(new JoinNetwork(Node, Other));
+            if (act == Act.LeaveOther) _ = _local.Send(new LeaveNetwork(Node, Other));
             if (act == Act.MemberDate && _local.Send(new SetMemberExpiry(Net, Node, TimeSpan.FromSeconds(70))).IsOk)
                 (_isAdjusted, _adminDate) = (true, Present!.End);
             if (act == Act.Tag) _isAdjusted |= _local.Send(new AddMemberTags(Net, Node, ["db"])).IsOk;
@@ -106,10 +106,13 @@ internal sealed class MachineWithKeys(MachineWithKeys.Setting setting)
         if (isNew && isApplied)
         {
             Assert.True(isSpent, "A key has taken effect without a use.");
-            Assert.Equal(new(key.Tag, key.LifetimeS == 0 ? ExpiryTables.Never : _local.Clock + (key.LifetimeS * 1000L), key.LeaseS), Present);
+            var leavesTags = key.Tag.Length == 0 && setting.Version >= StateVersions.KnownMachines;
+            Assert.Equal(new(leavesTags ? before?.Tags ?? "" : key.Tag, key.LifetimeS == 0 ? ExpiryTables.Never : _local.Clock + (key.LifetimeS * 1000L), key.LeaseS), Present);
         }
 
-        if (isNew && !isApplied) Assert.True(isManager || hasOther || (_isAdjusted && !HasFormerRules), "A new key is not applied to an ordinary member.");
+        var keepsGuestTags = key.Tag.Length == 0 && before is { Tags.Length: > 0, End: not ExpiryTables.Never } && setting.Version >= StateVersions.KnownMachines;
+        var mayKeepTerms = isManager || hasOther || keepsGuestTags || (_isAdjusted && !HasFormerRules);
+        if (isNew && !isApplied) Assert.True(mayKeepTerms, "A new key is not applied to an ordinary member.");
         if (isSpent) Assert.True(_usedByNode.Add((Node, id)), "A key takes effect twice for one node.");
         if (isSpent || !HasFormerRules) _used.Add(id);
         if (isSpent && before is not null && before != Present) _reached[Replaced]++;
@@ -122,7 +125,7 @@ internal sealed class MachineWithKeys(MachineWithKeys.Setting setting)
 
     private void KickAndLift(uint nextKey)
     {
-        _local.Send(new KickMember(Net, Node));
+        _ = _local.Send(new KickMember(Net, Node));
         if (!_local.Send(new LiftRemoval(Net, Plays.Pair(2))).Results.Flag) return;
         _barred.Clear();
         _usedByNode.Clear();

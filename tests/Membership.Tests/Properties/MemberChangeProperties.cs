@@ -51,7 +51,8 @@ public sealed partial class MemberChangeProperties(ITestOutputHelper output) : H
             foreach (var happened in step.Events.Select(applied => applied.Event))
             {
                 var named = happened.ChangedMembers();
-                Assert.True(Listed.Contains(happened.Action) == named.Count > 0, $"The manual is wrong about {happened.Action}.");
+                var changesMembers = Listed.Contains(happened.Action) && happened is not NetworkCreated { Creator.IsNobody: true };
+                Assert.True(changesMembers == named.Count > 0, $"The manual is wrong about {happened.Action}.");
                 if (happened is not (NetworkDeleted or ClusterTimeCorrected)) Assert.All(named, scope => Assert.NotNull(scope.Node));
                 unnamed.RemoveWhere(member => named.Any(scope => scope == member || scope == new Scope(member.Network, null) || scope.IsCluster));
                 unnamed.RemoveWhere(member => named.Contains(new Scope(null, member.Node)));

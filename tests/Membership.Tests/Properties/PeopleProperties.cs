@@ -38,11 +38,11 @@ public sealed class PeopleProperties(ITestOutputHelper output) : HistoryProperti
         step =>
         {
             var admin = step.After.AsAdmin();
-            var all = admin.ListAllNodes(new()).Answer!.Items;
-            foreach (var id in all.SelectMany(node => new[] { node.ExternalId!, node.ExternalId!.ToUpperInvariant() }).Append("nobody").Distinct())
+            var all = admin.ListAllNodes(NodeSelection.All).Answer!.Items;
+            foreach (var id in all.SelectMany(node => new[] { node.ExternalId!, node.ExternalId!.ToUpperInvariant() }).Append("nobody").Except([""]))
             {
-                Assert.Equal(Scan(known => ExternalIdFolding.Fold(known) == ExternalIdFolding.Fold(id)), Find(new(ExternalId: id)));
-                Assert.Equal(Scan(known => known == id), Find(new(ExternalId: id) { Exact = true }));
+                Assert.Equal(Scan(known => ExternalIdFolding.Fold(known) == ExternalIdFolding.Fold(id)), Find(new(ExternalId: id) { Exact = false }));
+                Assert.Equal(Scan(known => known == id), Find(new(ExternalId: id)));
             }
 
             IEnumerable<NodeId> Scan(Func<string, bool> matches) => all.Where(node => matches(node.ExternalId!)).Select(node => node.Address.Node);

@@ -33,10 +33,12 @@ public sealed class RejectionProperties(ITestOutputHelper output) : HistoryPrope
         ("a rejection after the clock has moved", step => step.Outcomes is [{ IsOk: false }] && step.After.ClusterTime > step.Before.ClusterTime));
 
     // Every entry moves cluster time and removes expired invites. So a rejection must have the effect of an entry without mutations.
+    // The only exception is the enrolment of a suspended machine, which has the effect of a renewal.
     private static void HasNoEffectIfRejected(Step step)
     {
         if (step.Outcomes is not [{ IsOk: false }]) return;
-        var idle = step.Earlier.Then(new Tick()).Steps[^1];
+        Command equivalent = Renewals.OfSuspendedEnrolment(step) is { } node ? Request.Renew(step.Earlier.Names.Of(node)) : new Tick();
+        var idle = step.Earlier.Then(equivalent).Steps[^1];
         Records.AssertEqual(idle.After, step.After);
         Assert.True(idle.Events.SequenceEqual(step.Events), "The rejected command has an event.");
         Assert.True(idle.After.AuditHead.Span.SequenceEqual(step.After.AuditHead.Span), "The rejected command has an audit record.");

@@ -55,7 +55,7 @@ internal sealed class RestartingMachine(RestartingMachine.Setting setting)
         _local.Register(1);
         _local.Change(
             new CreateNetwork { Creator = new(1), Name = "net", Enterprise = true, JoinRule = JoinRule.Invite },
-            new CreateJoinKey(Net, 1, Plays.Secret(1)) { Enrols = setting.Enrols, NodeLifetimeS = setting.LeaseS, MemberLifetimeS = setting.LifetimeS });
+            Permissive.JoinKey(Net, 1, Plays.Secret(1)) with { Enrols = setting.Enrols, NodeLifetimeS = setting.LeaseS, MemberLifetimeS = setting.LifetimeS });
         Start();
         foreach (var move in moves)
         {
@@ -79,14 +79,14 @@ internal sealed class RestartingMachine(RestartingMachine.Setting setting)
         if (isRemoved) _end = 0;
         if (act == Act.Start) Start();
         if (act == Act.Wait) Wait();
-        if (act == Act.CleanUp && HasRemovals) AllowLapse(() => _local.Send(new DeregisterNode(Node) { AllowReturn = true }));
+        if (act == Act.CleanUp && HasRemovals) AllowLapse(() => _ = _local.Send(new DeregisterNode(Node) { AllowReturn = true }));
         if (act == Act.Lift && HasRemovals) Lift();
         if (act == Act.Snapshot) _local.Restart();
         if (act == Act.Leave) _hasLeft |= _local.Send(new LeaveNetwork(Node, Net), self).IsOk;
-        if (act == Act.DeregisterItself) _local.Send(new DeregisterNode(Node), self);
+        if (act == Act.DeregisterItself) _ = _local.Send(new DeregisterNode(Node), self);
         if (act == Act.RotateKey) RotateKey(self);
-        if (act == Act.MemberDate && _end == long.MaxValue) _local.Send(new SetMemberExpiry(Net, Node, soon));
-        if (act == Act.NodeDate && _end == long.MaxValue) _local.Send(new SetNodeExpiry(Node, soon));
+        if (act == Act.MemberDate && _end == long.MaxValue) _ = _local.Send(new SetMemberExpiry(Net, Node, soon));
+        if (act == Act.NodeDate && _end == long.MaxValue) _ = _local.Send(new SetNodeExpiry(Node, soon));
     }
 
     private void Wait()
@@ -125,8 +125,8 @@ internal sealed class RestartingMachine(RestartingMachine.Setting setting)
         var wasAdmitted = !_admitted.Node.IsNobody;
         if (wasAdmitted && !Tables.HasNode(Node)) _pair = _admitted.Pair;
         var (pair, proof, wasMember) = (Plays.Pair(_pair), Plays.Secret(1).Mac, IsMember);
-        _local.Send(setting.Enrols ? new EnrolNode(pair, Net, 1, proof) : new RegisterNode(pair), Actor.ForKey(pair));
-        if (!setting.Enrols) _local.Send(new JoinWithKey(Node, Net, 1, proof), Actor.ForNode(Node, 0));
+        _ = _local.Send(setting.Enrols ? new EnrolNode(pair, Net, 1, proof) : new RegisterNode(pair), Actor.ForKey(pair));
+        if (!setting.Enrols) _ = _local.Send(new JoinWithKey(Node, Net, 1, proof), Actor.ForNode(Node, 0));
 
         // An enrolling key refuses a node that has left, until that node is gone.
         if (_end > _local.Clock && !(setting.Enrols && _hasLeft)) Assert.True(IsMember, "The machine is refused before its end.");

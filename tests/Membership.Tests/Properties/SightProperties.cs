@@ -41,7 +41,8 @@ public sealed class SightProperties(ITestOutputHelper output) : HistoryPropertie
 
     private static void CheckKeys(MembershipState state, NodeId node, List<AppliedEvent> signed)
     {
-        var viewer = new Viewer(state, Actor.ForNode(node));
+        // The open directory removes the protection against strangers, which would hide a mistake of the rules.
+        var viewer = new Viewer(state, Actor.ForNode(node), DirectoryAccess.Open);
         var peers = PeerDefinition.PeersOf(state, node).Select(peer => peer.Address.Node).ToList();
         var shown = viewer.Show([.. signed]).Where(applied => applied.Actor.Kind == ActorKind.Key).Select(applied => applied.Actor.PublicKey).ToList();
         foreach (var other in state.Nodes().Where(other => other != node))

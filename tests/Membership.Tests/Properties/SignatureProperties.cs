@@ -152,9 +152,9 @@ public sealed class SignatureProperties
         var local = new LocalState();
         local.Register(1);
         var first = Sign(local, node: 1);
-        local.Send(first);
+        _ = local.Send(first);
         local.Pass(ageS * 1_000);
-        local.Send(Sign(local, node: 1));
+        _ = local.Send(Sign(local, node: 1));
 
         Assert.Equal(retry, local.Send(first).Code);
     }

@@ -36,12 +36,13 @@ public sealed class StandInProperties(ITestOutputHelper output) : HistoryPropert
             [
                 new Upgrade(12), Request.Register("ann"), Request.Register("bob"), Request.Create("ops", "ann", JoinRule.Open, enterprise: true),
                 Request.Join("ops", "bob"), Request.SetMemberExpiry("ops", "bob", TimeSpan.FromHours(1)), new Advance(7_200_000), Request.Deregister("ann"),
-                Request.Transaction(Request.Admin, [], revive), new Upgrade(MembershipState.NewestVersion),
+                Request.Transaction(Request.Admin, [], revive), new Upgrade(13),
             ]);
 
         Assert.NotEmpty(Invariants.Check(broken.State));
         Assert.Empty(Invariants.Check(broken.Then(Request.Transfer("ops", "bob")).State));
         Assert.Empty(Invariants.Check(broken.Then(Request.Kick("ops", "bob")).State));
+        Assert.Empty(Invariants.Check(broken.Then(new Upgrade(MembershipState.NewestVersion)).State));
     }
 
     private static bool IsTransactionBeforeSweep(Step step) => step.Sent<RunTransaction>().Any() && ExpiredMembers(step.Before).Any();

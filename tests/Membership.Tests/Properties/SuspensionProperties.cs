@@ -100,7 +100,8 @@ public sealed class SuspensionProperties(ITestOutputHelper output) : HistoryProp
         },
         ("a lease lapses", step => step.Emitted<NodeDeregistered>().Any(gone => gone.Cause is not null)),
         ("the node deregisters itself", step => step.Had<DeregisterNode>(Code.Ok) && !step.Proposals[0].Actor.IsAdmin),
-        ("the machine enrols as a new node", step => step.Emitted<NodeRegistered>().Any() && step.Emitted<MemberSuspensionSet>().Any()),
+        ("the machine tries to enrol as a new node", step => step.Had<EnrolNode>(Code.Suspended) && step.After.NodeCount == 1),
+        ("the machine joins as a new node", step => step.Emitted<NetworkJoined>().Any(joined => joined.Node.Value > 2)),
         ("the machine returns with a replaced key", step =>
             step.Emitted<NetworkJoined>().Any(joined => step.After.AsAdmin().GetNode(joined.Node).Answer!.KeyVersion > 1)));
 

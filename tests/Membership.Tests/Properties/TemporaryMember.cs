@@ -79,7 +79,7 @@ internal sealed class TemporaryMember(TemporaryMember.Setting setting)
     {
         _local.Register(Last);
         _local.Change(
-            new CreateNetwork { Creator = new(1), Name = "net", Enterprise = setting.IsEnterprise },
+            Permissive.Network(new(1), "net", setting.IsEnterprise),
             new SetJoinRule(Net, setting.IsEnterprise ? JoinRule.Invite : JoinRule.Token, Plays.Secret(0)),
             new SetMember(Net, new(2), Role.Member),
             new SetMemberExpiry(Net, new(2), TimeSpan.FromHours(1)),
@@ -127,7 +127,7 @@ internal sealed class TemporaryMember(TemporaryMember.Setting setting)
         {
             Act.SetAdminToken => new SetNetworkAdminToken(Net, Plays.Secret(secret)),
             Act.SetJoinToken => new SetJoinRule(Net, JoinRule.Token, Plays.Secret(secret)),
-            Act.CreateKey => new CreateJoinKey(Net, (uint)secret, Plays.Secret(secret)),
+            Act.CreateKey => Permissive.JoinKey(Net, (uint)secret, Plays.Secret(secret)),
             Act.Invite => new InviteToNetwork(Net, move.ByToken && move.Sender == Last ? new(1) : self, target),
             Act.Open => new SetJoinRule(Net, JoinRule.Open),
             Act.AskForApproval => new SetJoinRule(Net, JoinRule.Approval),

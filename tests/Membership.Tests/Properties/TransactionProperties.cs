@@ -96,7 +96,9 @@ public sealed class TransactionProperties(ITestOutputHelper output) : HistoryPro
         Assert.Equal((idle.State.Revision + 1, idle.State.Revision + 1), (step.Outcomes[0].Revision, step.After.Revision));
         Assert.Equal(idle.Steps[^1].Events.Select(Records.LineOf), step.Events.Select(Records.LineOf));
         Assert.Equal(idle.State.Values(), step.After.Values());
-        Records.AssertEqual(WithNewIds(idle), WithNewIds(sent));
+
+        var expected = Renewals.OfSuspendedEnrolment(step) is { } node ? step.Earlier.Then(Request.Renew(step.Earlier.Names.Of(node))) : idle;
+        Records.AssertEqual(WithNewIds(expected), WithNewIds(sent));
 
         static MembershipState WithNewIds(History history) =>
             history.Then(Request.Register("next")).Then(Request.Create("next", "next", JoinRule.Open, enterprise: false)).State;

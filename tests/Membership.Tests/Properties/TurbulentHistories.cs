@@ -69,7 +69,7 @@ internal static class TurbulentHistories
     private static Gen<Command> ReplaceNetwork(Picker pick) =>
         pick.State.Tables.FreedIds.IsEmpty ? DeleteWithMembers(pick) : NetworkGenerators.Create(pick);
 
-    private static Gen<Command> JumpOrCorrect(Picker pick)
+    public static Gen<Command> JumpOrCorrect(Picker pick)
     {
         if (pick.History.Clock < pick.State.ClusterTime) return ClockGenerators.Correct(pick);
         if (pick.State.Header.Hold.IsActive) return Gen.Constant<Command>(new Advance(History.Start - pick.History.Clock));

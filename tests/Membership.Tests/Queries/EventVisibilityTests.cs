@@ -30,7 +30,7 @@ public sealed class EventVisibilityTests
     {
         for (byte key = 1; key <= 4; key++) Change(new RegisterNode(new([key, .. new byte[31]])));
         Change(new CreateNetwork { Creator = Owner, Name = "hidden", JoinRule = JoinRule.Invite, Enterprise = true });
-        Change(new CreateNetwork { Creator = Owner, Name = "open" });
+        Change(Permissive.Network(Owner, "open"));
         Change(new InviteToNetwork(Hidden, Owner, Member));
         Change(new RespondInvite(Member, Hidden, true), Actor.ForNode(Member));
         Change(new InviteToNetwork(Hidden, Owner, Guest));
@@ -53,12 +53,21 @@ public sealed class EventVisibilityTests
     }
 
     [Fact]
-    public void Node_events_are_public_except_external_ids()
+    public void Node_events_are_visible_to_those_who_see_the_node()
     {
         foreach (var e in new Event[] { new NodeRegistered(Guest), new NodeDeregistered(Guest), new NodeKeyRotated(Guest, 2), new TaskExecChanged(Guest, false, true) })
-            Assert.Equal("nobody stranger guest member owner net admin", SeenBy(e));
-        Assert.Equal("guest admin", SeenBy(new ExternalIdSet(Guest, "g")));
+        {
+            Assert.Equal("guest owner net admin", SeenBy(e));
+            Assert.Equal("nobody stranger guest member owner net admin", SeenBy(e, DirectoryAccess.Open));
+        }
+
+        Assert.Equal("member owner net admin", SeenBy(new NodeKeyRotated(Owner, 2)));
+        Assert.Equal("stranger admin", SeenBy(new NodeKeyRotated(Stranger, 2)));
     }
+
+    [Fact]
+    public void An_external_id_is_visible_only_to_its_node_and_admins() =>
+        Assert.Equal("guest admin", SeenBy(new ExternalIdSet(Guest, "g"), DirectoryAccess.Open));
 
     [Fact]
     public void Network_events_are_visible_to_those_who_see_the_network()

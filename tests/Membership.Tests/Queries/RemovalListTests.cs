@@ -24,7 +24,7 @@ public sealed class RemovalListTests
         foreach (var network in new[] { Ops, Lab })
         {
             _local.Change(new CreateNetwork { Creator = Owner, Name = $"net{network}", JoinRule = JoinRule.Invite, Enterprise = true });
-            _local.Change(new CreateJoinKey(network, 1, GoldenValues.Verifier(1)) { Enrols = true }, new SetMember(network, Plain, Role.Member));
+            _local.Change(Permissive.JoinKey(network, 1, GoldenValues.Verifier(1)) with { Enrols = true }, new SetMember(network, Plain, Role.Member));
         }
 
         foreach (var pair in Pairs.Reverse())

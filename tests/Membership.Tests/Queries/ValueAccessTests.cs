@@ -28,8 +28,8 @@ public sealed class ValueAccessTests
         var token = Golden.GoldenValues.Verifier(1);
         _local.Register(5);
         _local.Change(
-            new CreateNetwork { Creator = Owner, Name = "hidden", Enterprise = true, AdminToken = token },
-            new CreateNetwork { Creator = Owner, Name = "open", AdminToken = token },
+            Permissive.Network(Owner, "hidden", enterprise: true) with { AdminToken = token },
+            Permissive.Network(Owner, "open") with { AdminToken = token },
             new JoinNetwork(Manager, Hidden),
             new JoinNetwork(Member, Hidden),
             new JoinNetwork(Peer, Hidden),

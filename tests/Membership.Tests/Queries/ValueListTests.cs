@@ -20,7 +20,7 @@ public sealed class ValueListTests
     public ValueListTests()
     {
         _local.Register(2);
-        _local.Change(new CreateNetwork { Creator = Alice, Name = "ops" }, new CreateNetwork { Creator = Bob, Name = "lab" }, new JoinNetwork(Bob, Ops));
+        _local.Change(Permissive.Network(Alice, "ops"), Permissive.Network(Bob, "lab"), new JoinNetwork(Bob, Ops));
         _local.Change(Enumerable.Reverse(All).Select(value => new SetValue(value.Scope, value.Name, "1")));
     }
 
@@ -73,6 +73,7 @@ public sealed class ValueListTests
         var pages = Pages(new(Alice), limit: 1_000);
         Assert.Equal(23, pages.SelectMany(page => page.Items).DistinctBy(value => value.Name).Count());
         Assert.Equal([8, 8, 7], pages.Select(page => page.Items.Length));
+        Assert.Equal([23], Pages(new(Alice), limit: null).Select(page => page.Items.Length));
     }
 
     [Fact]
@@ -81,7 +82,8 @@ public sealed class ValueListTests
         var many = Enumerable.Range(0, 66_000).Select(number => new TransactionStep(new SetValue(Scope.Cluster, $"{number}", default)));
         _local.Change(new SetValue(Alice, "rare", "1"), new SetValue(Lab, "rare", "1"));
         _local.Change(many.Chunk(1_000).Select(steps => new RunTransaction([.. steps])));
-        Assert.Equal([0, 2], Pages(Everything with { Name = "rare" }, limit: null).Select(page => page.Items.Length));
+        Assert.Equal([0, 2], Pages(Everything with { Name = "rare" }, limit: 1_000).Select(page => page.Items.Length));
+        Assert.Equal([2], Pages(Everything with { Name = "rare" }, limit: null).Select(page => page.Items.Length));
     }
 
     private List<(Scope, string)> List(ValueSelection selection, int? limit) =>

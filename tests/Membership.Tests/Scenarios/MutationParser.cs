@@ -50,7 +50,7 @@ internal sealed partial class MutationParser(ScenarioNames names, ScenarioTokens
         MutationKind.KickMember => new KickMember(Network(a), Node(a), Claimed(a)),
         MutationKind.PromoteMember => new PromoteMember(Network(a), Node(a), Claimed(a)),
         MutationKind.DemoteMember => new DemoteMember(Network(a), Node(a), Claimed(a)),
-        MutationKind.TransferOwnership => new TransferOwnership(Network(a), Node(a), Claimed(a)),
+        MutationKind.TransferOwnership => TransferOwnership(a),
         MutationKind.SetMemberTags => new SetMemberTags(Network(a), Node(a), [.. a.Rest()], Claimed(a)),
         MutationKind.InviteToNetwork => InviteToNetwork(a, actor),
         MutationKind.RespondInvite => new RespondInvite(Node(a), Network(a), a.Choice("accept", "refuse")),
@@ -69,7 +69,7 @@ internal sealed partial class MutationParser(ScenarioNames names, ScenarioTokens
     {
         Enterprise = a.Flag("enterprise"),
         Name = a.Next("the name"),
-        Creator = NodeNamed(a.Required("creator")),
+        Creator = a.Named("creator") is { } creator ? NodeNamed(creator) : null,
         JoinRule = Rule(a.Named("rule") ?? "open"),
         JoinToken = Verifier(a, "token"),
         AdminToken = Verifier(a, "admin_token"),
@@ -77,6 +77,13 @@ internal sealed partial class MutationParser(ScenarioNames names, ScenarioTokens
         ExprPolicy = Document(a),
         Verdict = Verdict(a),
     };
+
+    private TransferOwnership TransferOwnership(Arguments a)
+    {
+        var (toRegistry, network) = (a.Flag("to_registry"), Network(a));
+        var newOwner = a.Rest() is [var name] ? NodeNamed(name) : NodeId.Nobody;
+        return new(network, newOwner, Claimed(a)) { ToRegistry = toRegistry };
+    }
 
     private SetNetworkPolicy SetNetworkPolicy(Arguments a) => new()
     {

@@ -87,12 +87,13 @@ internal sealed class ScenarioRunner
 
         var text = new OutcomeText(_names);
         var output = new List<string>();
-        var swept = applied.Events.Where(e => e.Actor.Kind == ActorKind.System).ToList();
+        var ofHold = applied.Events.Where(e => e.Event is Events.HeldRecordsChanged).ToList();
+        var swept = applied.Events.Where(e => e.Actor.Kind == ActorKind.System).Except(ofHold).ToList();
         if (swept.Count > 0) output.Add("sweep");
         output.AddRange(swept.Select(e => $"  {text.Of(e.Event)}"));
 
-        // The events of a mutation are those with its last revision.
-        var revision = _cluster.State.Revision - (ulong)applied.Outcomes.Sum(RevisionsOf);
+        // The events of a mutation are those with its last revision. The event of a hold takes a revision after all mutations.
+        var revision = _cluster.State.Revision - (ulong)(applied.Outcomes.Sum(RevisionsOf) + ofHold.Count);
         foreach (var (request, outcome) in requests.Zip(applied.Outcomes))
         {
             revision += (ulong)RevisionsOf(outcome);
@@ -102,6 +103,8 @@ internal sealed class ScenarioRunner
             output.AddRange(events.Select(e => $"  {text.Of(e.Event)}"));
         }
 
+        if (ofHold.Count > 0) output.Add("hold");
+        output.AddRange(ofHold.Select(e => $"  {text.Of(e.Event)}"));
         return output.Count > 0 ? output : ["nothing"];
     }
 

@@ -20,6 +20,7 @@ internal sealed class StateText(ScenarioNames names)
             $"network #{id} name={n.Name} rule={n.JoinRule.ToText()} created={ScenarioTime.ToText(n.CreatedAt)}",
         };
         if (n.Enterprise) lines[0] += " enterprise";
+        if (n.IsOwnedByRegistry) lines.Add("  owned by the registry");
         if (n.JoinToken is { } token) lines.Add($"  join token version={Number(token.Version)}");
         if (n.AdminToken is { } adminToken) lines.Add($"  admin token version={Number(adminToken.Version)}");
         if (!n.Policy.Equals(NetworkPolicy.None)) lines.Add($"  policy {Policy(n.Policy)}");
@@ -47,6 +48,7 @@ internal sealed class StateText(ScenarioNames names)
         if (node.ExternalId.Length > 0) lines[0] += $" external_id={OutcomeText.Quoted(node.ExternalId)}";
         if (node.TaskExec) lines[0] += " task_exec";
         if (t.IsSuspended(id)) lines[0] += " suspended";
+        if (state.RenewedAt(id) is { } renewed) lines[0] += $" renewed={ScenarioTime.ToText(renewed)}";
         foreach (var (key, former) in t.FormerKeys.CopyRange(Ranges.FormerKeys(id)))
             lines.Add($"  former key {names.TextOf(former)} version={Number(key.Version)}");
         foreach (var network in t.Members.NetworksOf(id))

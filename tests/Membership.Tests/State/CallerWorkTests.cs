@@ -16,7 +16,7 @@ public sealed class CallerWorkTests
     {
         var (local, nodes) = (new LocalState(), Enumerable.Range(2, joins.Get).Select(id => new NodeId((uint)id)).ToList());
         local.Register(1 + joins.Get);
-        local.Change(new CreateNetwork { Creator = new(1), Name = "single" }, new CreateNetwork { Creator = new(1), Name = "together" });
+        local.Change(Permissive.Network(new(1), "single"), Permissive.Network(new(1), "together"));
         var single = nodes.Sum(node => local.Send(new JoinNetwork(node, new(1))).IsOk ? local.Effort : throw new InvalidOperationException());
         TransactionStep[] last = isUndone ? [new JoinNetwork(nodes[0], new(2))] : [];
 

@@ -44,7 +44,7 @@ public sealed class CapacityNeedTests
     {
         var local = new LocalState();
         local.Change(
-            new RegisterNode(GoldenValues.Key(1)), new RegisterNode(GoldenValues.Key(2)), new CreateNetwork { Creator = Member, Name = "ops" },
+            new RegisterNode(GoldenValues.Key(1)), new RegisterNode(GoldenValues.Key(2)), Permissive.Network(Member, "ops"),
             new DeclareValue(new("host") { Unique = true }), new AllocateValue(Member, "host", 1, 9));
         Assert.All(mutations, mutation => Assert.Equal(expected, mutation.NeedIn(new Draft(local.State))));
     }

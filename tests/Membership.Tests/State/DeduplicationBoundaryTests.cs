@@ -31,8 +31,8 @@ public sealed class DeduplicationBoundaryTests
     public void An_expired_session_that_waits_for_the_sweep_neither_counts_nor_deduplicates(int sessionsMax)
     {
         var local = Start(new() { ActorSessionsMax = sessionsMax, SessionTtlMs = 1_000 });
-        for (var client = 2UL; client < 600; client++) local.Send(Request(Actor.Admin(), new(client, 1)));
-        local.Send(Request(Alice, new(1, 1)));
+        for (var client = 2UL; client < 600; client++) _ = local.Send(Request(Actor.Admin(), new(client, 1)));
+        _ = local.Send(Request(Alice, new(1, 1)));
         local.Leap(1_001);
 
         Assert.True(local.Send(Request(Alice, new(1, 1))) is { IsOk: true, Repeated: false });
@@ -44,8 +44,8 @@ public sealed class DeduplicationBoundaryTests
     public void A_caller_at_its_outcome_limit_must_settle_a_stored_outcome()
     {
         var local = Start(new() { ActorOutcomesMax = 2 });
-        local.Send(Request(Alice, new(1, 5)));
-        local.Send(Request(Alice, new(1, 6)));
+        _ = local.Send(Request(Alice, new(1, 5)));
+        _ = local.Send(Request(Alice, new(1, 6)));
 
         Assert.Equal(Code.TooManyUnsettled, local.Send(Request(Alice, new(2, 7)) with { Settled = 6 }).Code);
         Assert.Equal(Code.TooManyUnsettled, local.Send(Request(Alice, new(1, 7)) with { Settled = 4 }).Code);
@@ -68,7 +68,7 @@ public sealed class DeduplicationBoundaryTests
     {
         var local = Start(new() { IdempotencyKeyTtlMs = 300_000 });
         var request = Request(Alice, RequestId.ForKey("a"));
-        local.Send(request);
+        _ = local.Send(request);
         local.Pass(300_000 + lateMs);
 
         Assert.Equal(isDuplicate, local.Send(request).Repeated);
@@ -79,7 +79,7 @@ public sealed class DeduplicationBoundaryTests
     {
         var local = Start(new() { IdempotencyKeyTtlMs = 300_000 });
         var request = Request(Alice, RequestId.ForKey("a")) with { IssuedAt = local.Clock / 1000 };
-        local.Send(request);
+        _ = local.Send(request);
         local.Pass(200_000);
         Assert.True(local.Send(request).Repeated);
 
@@ -93,7 +93,7 @@ public sealed class DeduplicationBoundaryTests
     public void An_idempotency_key_is_evicted_only_after_four_minutes(long lateMs, Code expected)
     {
         var local = Start(new() { ActorSessionsMax = 1 });
-        local.Send(Request(Alice, RequestId.ForKey("a")));
+        _ = local.Send(Request(Alice, RequestId.ForKey("a")));
         local.Pass(240_000 + lateMs);
 
         Assert.Equal(expected, local.Send(Request(Alice, RequestId.ForKey("b"))).Code);
@@ -106,7 +106,7 @@ public sealed class DeduplicationBoundaryTests
     {
         var local = Start();
         local.Leap(600_000);
-        local.Send(Renewal(local, hasKey ? RequestId.ForKey("a") : new(1, 1)));
+        _ = local.Send(Renewal(local, hasKey ? RequestId.ForKey("a") : new(1, 1)));
         var confirmed = local.State.ClusterTime;
         local.Leap(-600_000);
 
@@ -118,9 +118,9 @@ public sealed class DeduplicationBoundaryTests
     {
         var local = Start();
         var early = Renewal(local, new(1, 1)) with { IssuedAt = (local.Clock / 1000) + 60 };
-        local.Send(early);
+        _ = local.Send(early);
         local.Pass(60_000 + Retention);
-        local.Send(Renewal(local, new(2, 1)));
+        _ = local.Send(Renewal(local, new(2, 1)));
         Assert.True(local.Send(early).Repeated);
 
         local.Pass(1);
@@ -131,8 +131,8 @@ public sealed class DeduplicationBoundaryTests
     public void A_later_renewal_covers_the_earlier_ones_and_keeps_what_they_settled()
     {
         var local = Start();
-        local.Send(Renewal(local, new(1, 2)) with { Settled = 1 });
-        local.Send(Renewal(local, new(1, 3)));
+        _ = local.Send(Renewal(local, new(1, 2)) with { Settled = 1 });
+        _ = local.Send(Renewal(local, new(1, 3)));
 
         Assert.True(local.Send(Renewal(local, new(1, 2))).Repeated);
         Assert.Equal(Code.RequestSettled, local.Send(Renewal(local, new(1, 1))).Code);
@@ -142,8 +142,8 @@ public sealed class DeduplicationBoundaryTests
     public void A_renewal_frees_the_outcomes_that_it_settles()
     {
         var local = Start(new() { ActorOutcomesMax = 1 });
-        local.Send(Request(Alice, new(1, 1)) with { Settled = 0 });
-        local.Send(Renewal(local, new(1, 2)) with { Settled = 1 });
+        _ = local.Send(Request(Alice, new(1, 1)) with { Settled = 0 });
+        _ = local.Send(Renewal(local, new(1, 2)) with { Settled = 1 });
 
         Assert.Equal(Code.Ok, local.Send(Request(Alice, new(2, 1))).Code);
     }
@@ -156,8 +156,8 @@ public sealed class DeduplicationBoundaryTests
     {
         var local = new LocalState(version: version);
         local.Register(1);
-        local.Change(new CreateNetwork { Creator = Alice.Node, Name = "ops" });
-        local.Change(new RunTransaction([Write, new CreateJoinKey(new(1), 1, GoldenValues.Verifier(1))]));
+        local.Change(Permissive.Network(Alice.Node, "ops"));
+        local.Change(new RunTransaction([Write, Permissive.JoinKey(new(1), 1, GoldenValues.Verifier(1))]));
 
         Assert.Equal([0UL, 0UL], local.Events.Select(applied => applied.RequestId!.Value.Client));
     }

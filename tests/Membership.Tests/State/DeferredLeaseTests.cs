@@ -77,7 +77,7 @@ public sealed class DeferredLeaseTests
     {
         var local = new LocalState(new() { ExpiredMax = 4 });
         local.Register(1 + nodes);
-        local.Change(Enumerable.Range(1, Networks).Select(id => new CreateNetwork { Creator = new(1), Name = $"net-{id}" }));
+        local.Change(Enumerable.Range(1, Networks).Select(id => Permissive.Network(new(1), $"net-{id}")));
         for (uint node = 2; node < 2 + nodes; node++)
         {
             local.Change(new SetNodeEphemeral(new(node), 30));

@@ -42,8 +42,8 @@ public sealed class DeletedMembersTests
         Assert.Equal(Other, Assert.Single(new Viewer(_store.Current, Actor.Admin()).GetNode(node).Answer!.Networks));
         var applied = Change(new DeregisterNode(node));
         Assert.Equal(1, applied.Events.Count(happened => happened.Event.Action == "network.left"));
-        Change(new CreateNetwork { Creator = new(1), Name = "third" });
-        Change(new CreateNetwork { Creator = new(1), Name = "again" });
+        Change(Permissive.Network(new(1), "third"));
+        Change(Permissive.Network(new(1), "again"));
         Assert.Equal(0, _store.Current.Tables.MembersOfDeleted);
         Assert.True(_store.Current.Tables.Members.Contains(Deleted, new(1)));
         Assert.False(_store.Current.Tables.Members.Contains(Deleted, new(2)));
@@ -53,11 +53,11 @@ public sealed class DeletedMembersTests
     public void A_new_network_prefers_an_id_without_leftover_members()
     {
         Fill(MembershipState.NewestVersion);
-        Change(new CreateNetwork { Creator = new(1), Name = "third" });
+        Change(Permissive.Network(new(1), "third"));
         Change(new LeaveNetwork(new(1), new(3)));
         Change(new DeleteNetwork(Deleted));
         Change(new DeleteNetwork(new(3)));
-        Change(new CreateNetwork { Creator = new(1), Name = "again" });
+        Change(Permissive.Network(new(1), "again"));
         Assert.True(_store.Current.Tables.Members.Contains(new(3), new(1)));
         Assert.True(_store.Current.Tables.MembersOfDeleted > 0);
     }
@@ -100,7 +100,7 @@ public sealed class DeletedMembersTests
         for (byte key = 1; key <= Members; key++) Change(new RegisterNode(new([key, .. new byte[31]])));
         foreach (var network in new[] { Deleted, Other })
         {
-            Change(new CreateNetwork { Creator = new(1), Name = $"n{network}" });
+            Change(Permissive.Network(new(1), $"n{network}"));
             for (uint node = 2; node <= Members; node++) Change(new JoinNetwork(new(node), network));
         }
     }

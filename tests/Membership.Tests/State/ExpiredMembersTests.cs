@@ -17,7 +17,7 @@ public sealed class ExpiredMembersTests
         _local.Register(Members);
         _local.Change(
             new CreateNetwork { Creator = new(1), Name = "closed", JoinRule = JoinRule.Invite, Enterprise = true },
-            new CreateNetwork { Creator = new(1), Name = "other" });
+            Permissive.Network(new(1), "other"));
         for (uint node = 2; node <= Members; node++)
             _local.Change(new SetMember(Deleted, new(node), Role.Member), new SetMemberExpiry(Deleted, new(node), TimeSpan.FromSeconds(1)));
         _local.Leap(1_000);

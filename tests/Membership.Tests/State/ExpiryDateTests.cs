@@ -69,7 +69,7 @@ public sealed class ExpiryDateTests
     {
         _local.Change(
             ExpiryOf(Owner, 10 * Minute), ExpiryOf(Guest, leap + Minute), new SetNodeExpiry(Other, TimeSpan.FromMinutes(10)), new SetNodeEphemeral(Runner, 60),
-            new InviteToNetwork(Ops, Owner, Runner), new CreateJoinKey(Ops, 1, new(default, new(new byte[32]))) { Expiry = TimeSpan.FromMinutes(10) });
+            new InviteToNetwork(Ops, Owner, Runner), Permissive.JoinKey(Ops, 1, new(default, new(new byte[32]))) with { Expiry = TimeSpan.FromMinutes(10) });
         var (records, rightTime) = (RecordsOf(_local.State), _local.Clock);
 
         _local.Leap(leap);
@@ -131,11 +131,11 @@ public sealed class ExpiryDateTests
     }
 
     [Fact]
-    public void A_correction_keeps_the_limit_of_members_and_finds_an_owner()
+    public void A_correction_keeps_the_limit_of_members_and_the_registry_as_the_owner()
     {
         var lab = new NetworkId(2);
         _local.Change(
-            new CreateNetwork { Creator = Owner, Name = "lab", Enterprise = true }, new JoinNetwork(Guest, lab), ExpiryOf(Guest, Minute),
+            Permissive.Network(Owner, "lab", enterprise: true), new JoinNetwork(Guest, lab), ExpiryOf(Guest, Minute),
             new SetMemberExpiry(lab, Owner, TimeSpan.FromMinutes(1)), new SetMemberExpiry(lab, Guest, TimeSpan.FromMinutes(1)),
             new SetNetworkPolicy { Network = Ops, MaxMembers = 2 });
         _local.Leap(Year);
@@ -145,13 +145,14 @@ public sealed class ExpiryDateTests
 
         Assert.Empty(Invariants.Check(_local.State));
         Assert.Equal([Owner, Other], _local.State.Members(Ops).Select(member => member.Address.Node));
-        Assert.Equal(Role.Owner, _local.State.Member(lab, Guest)!.Role);
+        Assert.Equal(Role.Member, _local.State.Member(lab, Guest)!.Role);
+        Assert.True(_local.State.AsAdmin().GetNetwork(lab).Answer!.IsOwnedByRegistry);
     }
 
     [Fact]
     public void A_stale_read_hides_fixed_expiries_by_the_clock_but_keeps_leases()
     {
-        _local.Change(new SetMember(Ops, Runner, Role.Member), new SetNodeEphemeral(Runner, 30), ExpiryOf(Owner, Minute), ExpiryOf(Guest, Minute));
+        _local.Change(new SetMember(Ops, Runner, Role.Admin), new SetNodeEphemeral(Runner, 30), ExpiryOf(Owner, Minute), ExpiryOf(Guest, Minute));
 
         var viewer = _local.State.AsAdmin().At(_local.Clock + Minute);
 

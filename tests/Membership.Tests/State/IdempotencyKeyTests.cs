@@ -34,7 +34,7 @@ public sealed class IdempotencyKeyTests
     {
         Begin();
         var first = Send("a");
-        Send("b");
+        _ = Send("b");
         _local.Pass(Day);
         Assert.Equal(first with { Repeated = true }, Send("a"));
 
@@ -69,7 +69,7 @@ public sealed class IdempotencyKeyTests
     {
         Begin();
         var sessions = _local.State.Counts.Sessions;
-        Send("a", Alice);
+        _ = Send("a", Alice);
         Assert.Equal(sessions, _local.State.Counts.Sessions);
         _local.Leap(10 * Day);
         Assert.True(Send("a", Alice).Repeated);
@@ -79,7 +79,7 @@ public sealed class IdempotencyKeyTests
     public void While_there_are_too_many_keys_the_oldest_end_after_four_minutes()
     {
         Begin(new() { IdempotencyKeysKept = 2 });
-        foreach (var key in new[] { "a", "b", "c", "d", "a" }) Send(key);
+        foreach (var key in new[] { "a", "b", "c", "d", "a" }) _ = Send(key);
         _local.Pass(4 * Minute);
         Assert.Equal("a b c d", Kept("a", "b", "c", "d"));
         _local.Pass(1);
@@ -94,9 +94,9 @@ public sealed class IdempotencyKeyTests
     public void Each_ten_steps_of_a_transaction_count_as_a_further_key(int steps, string kept)
     {
         Begin(new() { IdempotencyKeysKept = 2 });
-        Send("a");
+        _ = Send("a");
         var transaction = new RunTransaction([.. Enumerable.Repeat(new TransactionStep(new SetTaskExec(Alice.Node, true)), steps)]);
-        _local.Send(new Proposal(RequestId.ForKey("b"), default, Actor.Admin(), transaction));
+        _ = _local.Send(new Proposal(RequestId.ForKey("b"), default, Actor.Admin(), transaction));
         _local.Pass(5 * Minute);
         Assert.Equal(kept, Kept("a", "b"));
     }
@@ -116,7 +116,7 @@ public sealed class IdempotencyKeyTests
     {
         Begin(new() { IdempotencyKeyTtlMs = 5_000 });
         string[] keys = [.. Enumerable.Range(0, 1_000).Select(number => $"{number}")];
-        foreach (var key in keys) Send(key);
+        foreach (var key in keys) _ = Send(key);
         _local.Pass(5_001);
         Assert.Equal("999", Kept("0", "999"));
         Assert.True(Send("999").Repeated);

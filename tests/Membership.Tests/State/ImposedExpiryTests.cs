@@ -18,7 +18,7 @@ public sealed class ImposedExpiryTests
     {
         _local.Register(3);
         _local.Change(
-            new CreateNetwork { Creator = Owner, Name = "ops", Enterprise = true }, new SetMember(Ops, Guest, Role.Admin), new SetMember(Ops, Staff, Role.Member),
+            Permissive.Network(Owner, "ops", enterprise: true), new SetMember(Ops, Guest, Role.Admin), new SetMember(Ops, Staff, Role.Member),
             new SetMemberExpiry(Ops, Guest, TimeSpan.FromHours(2)));
     }
 
@@ -45,17 +45,18 @@ public sealed class ImposedExpiryTests
     }
 
     [Fact]
-    public void A_lasting_member_succeeds_before_an_admin_with_an_expiry()
+    public void The_registry_succeeds_before_an_admin_with_an_imposed_expiry()
     {
         _local.Change(new DeregisterNode(Owner));
 
-        Assert.Equal((Role.Admin, Role.Owner), (_local.State.Member(Ops, Guest)!.Role, _local.State.Member(Ops, Staff)!.Role));
+        Assert.Equal((Role.Admin, Role.Member), (_local.State.Member(Ops, Guest)!.Role, _local.State.Member(Ops, Staff)!.Role));
+        Assert.True(_local.State.AsAdmin().GetNetwork(Ops).Answer!.IsOwnedByRegistry);
     }
 
     [Fact]
     public void An_owner_with_an_imposed_expiry_gives_no_access_beyond_it()
     {
-        _local.Change(new SetMemberExpiry(Ops, Staff, TimeSpan.FromMinutes(1)), new DeregisterNode(Owner));
+        _local.Change(new SetMemberExpiry(Ops, Staff, TimeSpan.FromMinutes(1)), new TransferOwnership(Ops, Guest));
         Assert.Equal(Code.Ok, Send(Guest, new SetMemberExpiry(Ops, Guest, TimeSpan.FromHours(1))));
         Assert.Equal(Code.Ok, Send(Guest, new SetMemberExpiry(Ops, Staff, TimeSpan.FromMinutes(30))));
 

@@ -22,9 +22,9 @@ public sealed class OutcomeShareTests
     public void The_keys_of_one_node_do_not_end_those_of_other_callers(uint version, bool areKept)
     {
         Begin(new() { IdempotencyKeysKept = 8 }, version);
-        Send(Admin, "old");
-        Send(Bob, "old");
-        for (var i = 0; i < 5; i++) Send(Alice, $"{i}", steps: 30);
+        _ = Send(Admin, "old");
+        _ = Send(Bob, "old");
+        for (var i = 0; i < 5; i++) _ = Send(Alice, $"{i}", steps: 30);
         _local.Pass(5 * Minute);
 
         Assert.Equal((areKept, areKept, false, true), (Has(Admin, "old"), Has(Bob, "old"), Has(Alice, "0"), Has(Alice, "4")));
@@ -35,10 +35,10 @@ public sealed class OutcomeShareTests
     public void A_caller_with_an_equal_part_keeps_its_keys_while_those_of_a_busy_one_are_too_young_to_end()
     {
         Begin(new() { IdempotencyKeysKept = 6 });
-        foreach (var key in new[] { "a", "b" }) Send(Bob, key);
-        foreach (var key in new[] { "a", "b", "c" }) Send(Carol, key);
+        foreach (var key in new[] { "a", "b" }) _ = Send(Bob, key);
+        foreach (var key in new[] { "a", "b", "c" }) _ = Send(Carol, key);
         _local.Pass(5 * Minute);
-        for (var i = 0; i < 9; i++) Send(Alice, $"{i}");
+        for (var i = 0; i < 9; i++) _ = Send(Alice, $"{i}");
 
         Assert.Equal((true, false, true), (Has(Bob, "a"), Has(Carol, "a"), Has(Carol, "b")));
     }
@@ -47,7 +47,7 @@ public sealed class OutcomeShareTests
     public void The_keys_of_admins_and_of_nodes_do_not_take_the_room_of_each_other()
     {
         Begin(new() { IdempotencyKeysKept = 2, SessionsMax = 3 });
-        Send(Alice, "old");
+        _ = Send(Alice, "old");
         Assert.Equal([Code.Ok, Code.Ok, Code.Ok, Code.Overloaded], Enumerable.Range(0, 4).Select(i => Send(Admin, $"{i}").Code));
         Assert.True(Send(Bob, "new").IsOk);
         _local.Pass(5 * Minute);
@@ -59,8 +59,8 @@ public sealed class OutcomeShareTests
     public void A_caller_at_its_limit_gives_up_its_oldest_keys_after_four_minutes()
     {
         Begin(new() { ActorSessionsMax = 4 });
-        Send(Alice, "a");
-        Send(Alice, "b", steps: 20);
+        _ = Send(Alice, "a");
+        _ = Send(Alice, "b", steps: 20);
         Assert.Equal(Code.TooManySessions, Send(Alice, "c").Code);
         _local.Pass(4 * Minute + 1);
 

@@ -15,7 +15,7 @@ public sealed class PostponedLeaseTests
     {
         var local = new LocalState();
         local.Register(Nodes);
-        local.Change(new CreateNetwork { Creator = new(1), Name = "fleet" });
+        local.Change(Permissive.Network(new(1), "fleet"));
         for (var i = 2u; i <= Nodes; i++)
         {
             local.Change(new JoinNetwork(new(i), new(1)));

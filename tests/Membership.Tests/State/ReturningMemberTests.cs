@@ -19,9 +19,9 @@ public sealed class ReturningMemberTests
     {
         var local = new LocalState(version: StateVersions.ImposedEnds);
         local.Register(2);
-        local.Change(new CreateNetwork { Creator = Former, Name = "net", Enterprise = true }, new SetMember(Net, Owner, Role.Member));
+        local.Change(Permissive.Network(Former, "net", enterprise: true), new SetMember(Net, Owner, Role.Member));
         var token = local.Send(new SetNetworkAdminToken(Net, Plays.Secret(1)), Actor.ForNode(Former, 1)).Revision;
-        Assert.True(local.Send(new CreateJoinKey(Net, 7, Plays.Secret(7)) { Uses = uses, MemberLifetimeS = 60 }, Actor.NetworkAdmin(Net, token)).IsOk);
+        Assert.True(local.Send(Permissive.JoinKey(Net, 7, Plays.Secret(7)) with { Uses = uses, MemberLifetimeS = 60 }, Actor.NetworkAdmin(Net, token)).IsOk);
         local.Change(new TransferOwnership(Net, Owner), new LeaveNetwork(Former, Net));
 
         Assert.True(local.Send(new JoinWithKey(Former, Net, 7, Plays.Secret(7).Mac), Actor.ForNode(Former, 1)).IsOk);
@@ -37,12 +37,12 @@ public sealed class ReturningMemberTests
         var local = new LocalState(version: StateVersions.ImposedEnds - 1);
         local.Register(2);
         local.Change(
-            new CreateNetwork { Creator = Owner, Name = "net", Enterprise = true },
-            new CreateJoinKey(Net, 7, Plays.Secret(7)) { Enrols = true },
+            Permissive.Network(Owner, "net", enterprise: true),
+            Permissive.JoinKey(Net, 7, Plays.Secret(7)) with { Enrols = true },
             new EnrolNode(Plays.Pair(2), Net, 7, Plays.Secret(7).Mac),
             new RevokeJoinKey(Net, 7),
             new KickMember(Net, Former),
-            new CreateJoinKey(Net, 7, Plays.Secret(8)));
+            Permissive.JoinKey(Net, 7, Plays.Secret(8)));
 
         Assert.Equal(Code.JoinTokenInvalid, local.Send(new JoinWithKey(Former, Net, 7, Plays.Secret(8).Mac), Actor.ForNode(Former, 1)).Code);
     }

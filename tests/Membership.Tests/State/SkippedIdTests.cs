@@ -19,6 +19,6 @@ public sealed class SkippedIdTests
         for (ushort id = 1; id <= available; id++) Assert.Equal(new(id), Create($"net{id}").Results.Network);
         Assert.Equal(Code.IdSpaceExhausted, Create("last").Code);
 
-        Outcome Create(string name) => local.Send(new CreateNetwork { Creator = new(1), Name = name });
+        Outcome Create(string name) => local.Send(Permissive.Network(new(1), name));
     }
 }

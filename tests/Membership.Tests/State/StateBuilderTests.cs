@@ -51,7 +51,8 @@ public sealed class StateBuilderTests
     {
         var builder = Start();
         builder.AddNetwork(Net(1, JoinRule.Open));
-        builder.AddMember(new(1), new(1), new(Role.Member, Founded, 0, []));
+        builder.AddMember(new(1), new(1), new(Role.Owner, Founded, 0, []));
+        builder.AddMember(new(1), new(2), new(Role.Owner, Founded, 0, []));
 
         Assert.Contains("I1", Assert.Throws<InvalidOperationException>(builder.Build).Message, StringComparison.Ordinal);
         Assert.Throws<InvalidOperationException>(() => builder.AddNode(new(4), new(GoldenValues.Key(4), 1, "", false, Founded)));

@@ -21,7 +21,7 @@ public sealed class StateRoomTests
     {
         _local.Register(3);
         _local.Change(
-            new CreateNetwork { Creator = Owner, Name = "ops", Enterprise = true }, new JoinNetwork(Guest, Ops), new SetNodeEphemeral(Guest, 60),
+            Permissive.Network(Owner, "ops", enterprise: true), new JoinNetwork(Guest, Ops), new SetNodeEphemeral(Guest, 60),
             new DeclareValue(new("note") { Writers = ValueAccess.Holder }), new DeclareValue(new("more") { Writers = ValueAccess.Holder }));
     }
 
@@ -68,7 +68,7 @@ public sealed class StateRoomTests
     {
         var verifier = Golden.GoldenValues.Verifier(1);
         var enrol = new EnrolNode(Golden.GoldenValues.Key(1), Ops, 1, verifier.Mac);
-        _local.Change(new CreateJoinKey(Ops, 1, verifier) { Enrols = true }, enrol);
+        _local.Change(Permissive.JoinKey(Ops, 1, verifier) with { Enrols = true }, enrol);
         _local.SetLimit(Limit);
         FillUntil(long.MaxValue);
 
@@ -143,7 +143,7 @@ public sealed class StateRoomTests
     public void The_join_keys_of_a_network_have_a_quota_that_admins_may_exceed()
     {
         _local.SetLimit(Limit);
-        var keys = Enumerable.Range(1, 20).Select(id => new CreateJoinKey(Ops, (uint)id, Golden.GoldenValues.Verifier(1))).ToList();
+        var keys = Enumerable.Range(1, 20).Select(id => Permissive.JoinKey(Ops, (uint)id, Golden.GoldenValues.Verifier(1))).ToList();
 
         Assert.Equal([Code.Ok, Code.TooManyJoinKeys], keys.ConvertAll(key => _local.Send(key, Actor.ForNode(Owner)).Code).Distinct());
         _local.Change(keys[^1]);
@@ -228,7 +228,7 @@ public sealed class StateRoomTests
         var quarter = new string('x', (int)Limit / 4);
         foreach (var node in Enumerable.Range(4, 20).Select(id => new NodeId((uint)id)))
         {
-            foreach (var name in new[] { "note", "more" }) _local.Send(new SetValue(node, name, quarter + quarter[..^200]), Actor.ForNode(node));
+            foreach (var name in new[] { "note", "more" }) _ = _local.Send(new SetValue(node, name, quarter + quarter[..^200]), Actor.ForNode(node));
         }
 
         Assert.InRange(Bytes, 8 * Limit, 12 * Limit);

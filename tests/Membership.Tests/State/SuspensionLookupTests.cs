@@ -11,7 +11,7 @@ public sealed class SuspensionLookupTests
     {
         var (local, ops, bob) = (new LocalState(), new NetworkId(1), new NodeId(2));
         local.Register(2);
-        local.Change(new CreateNetwork { Creator = new(1), Name = "ops", Enterprise = true }, new JoinNetwork(bob, ops));
+        local.Change(Permissive.Network(new(1), "ops", enterprise: true), new JoinNetwork(bob, ops));
         Assert.False(local.State.Tables.HasSuspensions());
 
         local.Change(new SetMemberSuspended(ops, bob, Suspended: true));

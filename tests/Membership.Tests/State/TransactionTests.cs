@@ -19,7 +19,7 @@ public sealed class TransactionTests
     {
         var local = new LocalState();
         var steps = Enumerable.Range(0, 999).Select(i => new TransactionStep(new RegisterNode(new([.. BitConverter.GetBytes(i), .. new byte[28]]))));
-        var transaction = new RunTransaction([.. steps, new CreateNetwork { Creator = TransactionStep.NodeOf(998), Name = "last" }])
+        var transaction = new RunTransaction([.. steps, Permissive.Network(TransactionStep.NodeOf(998), "last")])
         {
             Conditions = [.. Enumerable.Repeat(Condition.Absent(Alice), 1_000)],
         };
@@ -53,7 +53,7 @@ public sealed class TransactionTests
     public void The_network_of_a_transaction_is_the_first_existing_one_that_it_names()
     {
         var linked = new RunTransaction(
-            [new CreateNetwork { Creator = Alice, Name = "a" }, new(new DeleteNetwork(TransactionStep.NewNetwork)) { NetworkFrom = 0 }]);
+            [Permissive.Network(Alice, "a"), new(new DeleteNetwork(TransactionStep.NewNetwork)) { NetworkFrom = 0 }]);
         Assert.Equal(NetworkId.Backbone, Proposal.NetworkOf(Propose(linked).Encode()));
         Assert.Equal(Ops, Proposal.NetworkOf(Propose(linked with { Conditions = [Condition.Exists(Ops)] }).Encode()));
         Assert.Equal(Ops, Proposal.NetworkOf(Propose(new RunTransaction([.. linked.Steps, new RemoveValue(Ops, "a")])).Encode()));
@@ -64,7 +64,7 @@ public sealed class TransactionTests
     {
         var local = new LocalState();
         local.Register(1);
-        local.Change(new CreateNetwork { Creator = Alice, Name = "ops" });
+        local.Change(Permissive.Network(Alice, "ops"));
         Mutation[] mutations =
         [
             new RenameNetwork(Ops, "first"),
@@ -82,11 +82,11 @@ public sealed class TransactionTests
         var local = new LocalState();
         local.Register(3);
         local.Change(new SetValue(Alice, "color", "red"));
-        var transaction = new RunTransaction([new CreateNetwork { Creator = Alice, Name = "dry" }, new SetValue(Alice, "color", "green")]);
+        var transaction = new RunTransaction([Permissive.Network(Alice, "dry"), new SetValue(Alice, "color", "green")]);
         var after = DryRun.Of(local.State, Propose(transaction), local.Clock, term: 1).After;
         var snapshot = Replayer.SnapshotOf(after);
 
-        local.Change(new CreateNetwork { Creator = Alice, Name = "real" }, new RemoveValue(Alice, "color"));
+        local.Change(Permissive.Network(Alice, "real"), new RemoveValue(Alice, "color"));
         Assert.Equal(snapshot, Replayer.SnapshotOf(after));
         Assert.Equal(("dry", "real"), (after.Networks()[0].Name, local.State.Networks()[0].Name));
         Assert.False(new SessionRecords(local.State).IsDecided(Actor.Admin(), Propose(transaction).RequestId));

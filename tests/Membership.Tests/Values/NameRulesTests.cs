@@ -17,7 +17,7 @@ public sealed class NameRulesTests
         var local = new LocalState();
         local.Register(1);
         var problem = NameRules.FindNetworkNameProblem(name);
-        Assert.Equal(problem is null, local.Send(new CreateNetwork { Creator = new(1), Name = name ?? "" }).IsOk);
+        Assert.Equal(problem is null, local.Send(Permissive.Network(new(1), name ?? "")).IsOk);
         if (words is null) Assert.Null(problem);
         else Assert.Contains(words, problem, StringComparison.Ordinal);
     }

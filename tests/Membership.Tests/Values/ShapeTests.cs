@@ -75,6 +75,7 @@ public sealed class ShapeTests
         {
             foreach (var node in valid.GetType().GetProperties().Where(property => property.PropertyType.IsAssignableFrom(typeof(NodeId))))
             {
+                if (valid is TransferOwnership { ToRegistry: true } && node.Name == nameof(TransferOwnership.NewOwner)) continue;
                 var invalid = valid with { };
                 node.SetValue(invalid, NodeId.Nobody);
                 valid.GetType().GetProperty("Network")?.SetValue(invalid, NetworkId.Backbone);

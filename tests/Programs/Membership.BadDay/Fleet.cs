@@ -121,7 +121,7 @@ internal sealed class Fleet(Site site, Ledger ledger, Random random)
         await WaitAsync(KickedStay, until: () => _isDayOver && machine.PeerCount == 0);
         if (site.SilentHost is not null) await WaitAsync(StreamSilenceMax, until: () => machine.PeerCount == 0);
         await machine.DisposeAsync();
-        await site.Admin.DeregisterNodeAsync(new(machine.Node));
+        _ = await site.Admin.DeregisterNodeAsync(new(machine.Node));
     }
 
     private async Task WaitAsync(TimeSpan longest, Func<bool> until)
@@ -131,5 +131,6 @@ internal sealed class Fleet(Site site, Ledger ledger, Random random)
     }
 
     private async Task<string> CreateKeyAsync(TimeSpan? lease) =>
-        (await site.Admin.CreateJoinKeyAsync(_network.Id, new() { Enrols = true, NodeLifetime = lease })).Require().Key;
+        (await site.Admin.CreateJoinKeyAsync(
+            _network.Id, new() { Enrols = true, NodeLifetime = lease, Uses = NewJoinKey.Unlimited, Expiry = Expiry.Never })).Require().Key;
 }

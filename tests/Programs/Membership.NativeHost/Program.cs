@@ -40,7 +40,7 @@ for (var round = 1; round <= 2; round++)
     await using var client = new MembershipClient(new() { Cluster = "native", Replicas = [new("127.0.0.1", port)] }, ClientIdentity.AdminToken(Token));
     using var key = NodeKey.FromSeed(RandomNumberGenerator.GetBytes(32));
     var node = (await client.RegisterNodeAsync(key.PublicKey)).Require().Node;
-    var created = await client.CreateNetworkAsync(new() { Creator = node, Name = $"round-{round}" });
+    var created = await client.CreateNetworkAsync(new() { Creator = node, Name = $"round-{round}", JoinRule = JoinRule.Open, Enterprise = false });
     var read = await host.Services.GetRequiredService<IMembership>().GetMemberRoleAsync(created.Require().Network, node);
     (await client.As(ClientIdentity.Node(node, key)).GetNodeAsync(node)).Require();
     var first = await client.WatchAsync(created.Revision).FirstAsync();

@@ -163,7 +163,9 @@ internal static class ClusterCatalogue
                 - If cluster time is more than a minute ahead of the leader's clock, the command first deletes the expired invites, join keys and join requests
                   that are not [held](../time.md#holds), emitting the join key and join request events before its own. It then sets cluster time back to the
                   leader's clock, which also releases any hold.
-                - Held records become live again, up to the inbox and member limits. The rest are deleted.
+                - Held records become live again, up to the inbox and member limits. The rest are deleted. If nodes or memberships were held, the log entry ends
+                  with the system event `cluster.held_records_changed`.
+                - A network that the registry owns stays with the registry. A node's `renewed_at` is cleared if it is later than the corrected time.
                 - Afterwards, a captured write that was signed with the wrong time can be replayed and applied a second time.
                 - If cluster time is not that far ahead, `confirm` releases the hold so that the sweep deletes the expired records. Without `confirm`, the
                   command does nothing in this case.
@@ -172,7 +174,6 @@ internal static class ClusterCatalogue
             [
                 new("network.left", "For each held member that exceeds its network's capacity, followed by its other departure events.", "expired"),
                 new("cluster.time_corrected", "Cluster time is set back."),
-                new("network.owner_changed", "For each network without an owner whose members become live again.", "succession"),
             ],
             MayYieldNoEvent = true,
         },

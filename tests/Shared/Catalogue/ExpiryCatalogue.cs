@@ -74,7 +74,7 @@ internal static class ExpiryCatalogue
             ],
             WhenFull = FullState.Reserve,
             Effects = """
-                - The node's lifetime is updated, and its lease expires one lifetime from now.
+                - The node's lifetime is updated, and its lease expires one lifetime from now. Only the node's own request is recorded in `renewed_at`.
                 - The caller is recorded as the lifetime's setter, so a new join key will not replace it. This does not apply when a node merely resends its
                   current lifetime.
                 - An ephemeral node is limited to 100 memberships. The lease imposes no other restrictions, and a machine whose lease has lapsed can re-enrol.
@@ -94,6 +94,7 @@ internal static class ExpiryCatalogue
             WhenFull = null,
             Effects = """
                 - The [lease](../time.md#leases) now expires one lifetime from this renewal. The node's fixed expiry is unaffected.
+                - The time of the renewal is recorded in the node's `renewed_at`.
                 - For a node without a lease, the command succeeds and changes nothing.
                 """,
             MayYieldNoEvent = true,

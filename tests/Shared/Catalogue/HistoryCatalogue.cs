@@ -18,7 +18,7 @@ internal static class HistoryCatalogue
             {
                 ["network_id"] = "Returns only this network's events, `node.suspension_set` for its members, and `cluster.time_corrected`.",
                 ["node_id"] = "Returns only events about this node.",
-                ["actions"] = "Returns only events with these actions.",
+                ["actions"] = "Returns only events with these actions. An unknown action gets `invalid_argument`.",
                 ["wait_ms"] = "The maximum time to wait for an event, in ms.",
                 ["history_of"] = "The cluster that `from_revision` came from. If the replica's cluster id differs, as it does after a restore, the response "
                     + "has `gone`. With an empty string, the first response is sent immediately.",
@@ -35,6 +35,8 @@ internal static class HistoryCatalogue
                 - The replica responds as soon as there are events, or with none after `wait_ms`. A replica with thousands of watchers serves them one after
                   another, so events may arrive a second late.
                 - If this replica no longer retains the requested events, the response has `gone` and `oldest` instead. Another replica may still have them.
+                - The response also has `gone` for a revision from before a restore, and in place of `cluster.held_records_changed`, because records that expire
+                  or return during a [hold](../time.md#holds) have no events. Read the present state, and continue from its revision.
                 - The checks run for every page, so a watch closes with `network_not_found` once the caller can no longer see the network.
                 - Network ids can be reused. Events that predate a network's creation belong to an earlier network with the same id.
                 """,
@@ -55,7 +57,7 @@ internal static class HistoryCatalogue
             {
                 ["network_id"] = "Returns only this network's records.",
                 ["node_id"] = "Returns only records with an attribute that refers to this node.",
-                ["action"] = "Returns only records with this action.",
+                ["action"] = "Returns only records with this action. An unknown action gets `invalid_argument`.",
             },
             Rejections =
             [

@@ -89,7 +89,6 @@ internal static class InviteCatalogue
                 SuspendedAgain,
                 RequestEndsByJoining,
                 InheritedExpiry,
-                FirstJoiner,
             ],
             Answer = new()
             {

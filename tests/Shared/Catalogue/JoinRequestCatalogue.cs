@@ -62,7 +62,6 @@ internal static class JoinRequestCatalogue
                 SuspendedAgain,
                 InheritedExpiry,
                 InviteEndsByJoining,
-                FirstJoiner,
             ],
             Answer = new()
             {

@@ -39,7 +39,7 @@ internal static class MemberCatalogue
                 - If the join token is replaced after the replica has verified it, the proposal gets `stale_credential` so that the replica can
                   [retry it](../retries.md#order-of-checks). A `join_token_invalid` would instead be stored as the request's outcome.
                 """,
-            Events = [new("network.joined", "Always."), SuspendedAgain, InheritedExpiry, FirstJoiner],
+            Events = [new("network.joined", "Always."), SuspendedAgain, InheritedExpiry],
             Answer = new() { ["expires_at"] = "The expiry inherited from a guest, in Unix seconds." },
         },
         new("leave_network")
@@ -63,7 +63,7 @@ internal static class MemberCatalogue
                 - The membership is deleted.
                 {Departed}
                 {Succession}
-                {GuestTokens}
+                {RevokedTokens}
                 - A member that has used a join key can get a [removal](../admission.md#removals). A registry admin's request counts as a kick, so all of the
                   machine's join keys reject it. If the node leaves voluntarily, only keys with `enrols` reject it immediately.
                 """,
@@ -93,7 +93,8 @@ internal static class MemberCatalogue
             Effects = $"""
                 - The membership is deleted.
                 {Departed}
-                {GuestTokens}
+                - The tokens that the member set are revoked: the admin token is deleted, the join token is replaced with one that admits nobody, and join keys
+                  created with the admin token are revoked.
                 - A member that has used a join key gets a [removal](../admission.md#removals), so it cannot rejoin with the keys that admitted it.
                 """,
             Events =
@@ -147,25 +148,27 @@ internal static class MemberCatalogue
         },
         new("transfer_ownership")
         {
-            Purpose = "A network with members has exactly one owner.",
-            Callers = Allowed.Owner,
-            Methods = ["TransferOwnershipAsync"],
+            Purpose = "Every network has exactly one owner: a member, or the registry. Specify either `new_owner_id` or `to_registry`.",
+            Callers = $"{Allowed.Owner}. Only registry admins may transfer a network to or from the registry",
+            Methods = ["TransferOwnershipAsync", "TransferOwnershipToRegistryAsync"],
             Tool = ["member transfer-ownership"],
+            Fields = new() { ["to_registry"] = "True to hand the network to the registry. This needs state version 14." },
             Rejections =
             [
                 .. OwnerGate,
-                NotEnterprise,
-                new(NotAMember, "The new owner is not a member of the network."),
-                new(AlreadyOwner, "The new owner already owns the network."),
+                new(AdminRequired, "The request has `to_registry` or the registry owns the network, and the caller is not a registry admin."),
+                new(EnterpriseRequired, "The request has `new_owner_id`, and the network lacks the enterprise flag."),
+                new(NotAMember, "The node in `new_owner_id` is not a member of the network."),
+                new(AlreadyOwner, "The new owner, whether a member or the registry, already owns the network."),
                 new(Suspended, "The new owner is suspended."),
             ],
             WhenFull = FullState.Reserve,
             Effects = """
-                - The member becomes the owner. The previous owner becomes an admin, and keeps its invites and join keys.
-                - Ownership can pass to any member even if the previous owner is a [guest](../admission.md#guests), since its departure would pass ownership on
-                  anyway.
+                - The member or the registry becomes the owner. A member that was the owner becomes an admin, and keeps its invites and join keys.
+                - The registry stays the owner until a registry admin hands the network to a member, with this command or [`set_member`](set_member.md).
+                - An owner that is a [guest](../admission.md#guests) can transfer ownership to any member.
                 """,
-            Events = [new("network.ownership_transferred", "Always.")],
+            Events = [new("network.ownership_transferred", "Always. The registry appears as node 0.")],
         },
         new("set_member")
         {
@@ -188,10 +191,9 @@ internal static class MemberCatalogue
             ],
             WhenFull = $"{FullState.Growth} For an existing member, the command may also use the reserve above the limit.",
             Effects = $"""
-                - A node that is not a member first joins as a plain member. Pre-assigned roles do not apply. The first member of an empty network becomes
-                  its owner, regardless of `role`, and even if it is suspended.
+                - A node that is not a member first joins as a plain member. Pre-assigned roles do not apply.
                 {Admitted}
-                - The member then gets the requested role. If it becomes the owner, the previous owner becomes an admin.
+                - The member then gets the requested role. If it becomes the owner, it replaces the registry or the previous owner, which becomes an admin.
                 - If the member is demoted, the invites and join keys that it issued for the network are revoked.
                 """,
             Events =
@@ -199,13 +201,12 @@ internal static class MemberCatalogue
                 new("network.joined", "The node was not a member."),
                 SuspendedAgain,
                 RequestEndsByJoining,
-                new("network.ownership_transferred", "The member replaces the owner."),
+                new("network.ownership_transferred", "The member replaces the owner. `old_owner` is 0 for the registry."),
                 new("member.promoted", "The member becomes an admin."),
                 new("member.demoted", "An admin becomes a plain member."),
                 KeyEndsByDemotion,
                 InviteEndsByJoining,
                 InviteEndsByDemotion,
-                FirstJoiner,
             ],
             MayYieldNoEvent = true,
             Answer = new() { ["role"] = "The member's resulting role.", ["existing"] = "True if the node was already a member." },
@@ -220,9 +221,9 @@ internal static class MemberCatalogue
             {
                 ["node_id"] = "The same as `requester_id`.",
                 ["details"] = "For the backbone: true to include each node's key and external id. Ignored for other networks.",
-                ["public_key"] = "For the backbone: finds the node with this current or former key.",
-                ["external_id"] = "For the backbone: finds the nodes with this external id, ignoring ASCII case.",
-                ["exact"] = "True to match `external_id` case-sensitively.",
+                ["public_key"] = "For the backbone: finds the node with this current or former key. Null gets `invalid_argument`.",
+                ["external_id"] = "For the backbone: finds the nodes with this external id. Null or an empty string gets `invalid_argument`.",
+                ["exact"] = "False to ignore ASCII case in `external_id`. The default is true.",
             },
             Rejections =
             [

@@ -8,6 +8,8 @@ internal static class NetworkCatalogue
 {
     private const string PolicyDocument = "a JSON object with `version` 1, of at most 64 KiB and 31 nesting levels";
 
+    private const string JoinToken = "The join token for the `token` rule, up to 256 bytes. With any other rule, it gets `invalid_argument`.";
+
     private static RejectionRow BadJoinRule { get; } = new(JoinRuleInvalid, "The join rule is not `open`, `token`, `invite` or `approval`.");
 
     private static RejectionRow RuleNeedsEnterprise { get; } = new(
@@ -17,17 +19,18 @@ internal static class NetworkCatalogue
     [
         new("create_network")
         {
-            Purpose = "By default, every registered node can see and join the network.",
+            Purpose = "In .NET and the CLI, a new network is invite-only and has the enterprise flag unless you specify otherwise.",
             Callers = Allowed.Admins,
             Methods = ["CreateNetworkAsync"],
             Tool = ["network create"],
             Fields = new()
             {
-                ["node_id"] = "The node that becomes the owner.",
+                ["node_id"] = "The node that becomes the owner. If omitted, the registry owns the network.",
                 ["name"] = "The name: 1 to 63 bytes of `a-z 0-9 -`, without `-` at either end.",
-                ["join_rule"] = "`open` (default), `token`, `invite` or `approval`. The last two need `enterprise`.",
+                ["join_rule"] = "`open`, `token`, `invite` or `approval`. The last two need `enterprise`.",
+                ["token"] = JoinToken,
                 ["network_admin_token"] = "A token of up to 256 bytes that manages only this network, with the `admin` role.",
-                ["enterprise"] = "True to enable invites, approval, kicks, role changes and a policy. The default is false.",
+                ["enterprise"] = "True to enable invites, approval, kicks, role changes and a policy. On the wire, the default is false.",
                 ["rules"] = "The [rules](../data.md) of a managed network: a JSON object of at most 16 KiB, or a string that contains it.",
                 ["expr_policy"] = $"The expression policy: {PolicyDocument}, or a string that contains it.",
             },
@@ -48,9 +51,12 @@ internal static class NetworkCatalogue
                 new(IdSpaceExhausted, "All 65 535 network ids are in use."),
             ],
             Effects = """
-                - The network is created with its owner as the only member.
+                - With `node_id`, that node is the owner and the only member. Without it, the registry owns the network, which has no members yet. This form
+                  needs state version 14.
                 - Network ids are assigned in order. After id 65 535, the ids of deleted networks are reused.
                 - An empty string in an optional field is treated as omitted.
+                - Stock clients in Pilot mode and the `Handle…` methods with Go's names keep Go's defaults: `node_id` is required, a missing `join_rule` means
+                  `open`, and `invite` ignores a token.
                 """,
             Events = [new("network.created", "Always. No `network.joined` is emitted for the owner.")],
         },
@@ -116,7 +122,7 @@ internal static class NetworkCatalogue
             Callers = Allowed.Owner,
             Methods = ["SetJoinRuleAsync"],
             Tool = ["network join-rule"],
-            Fields = new() { ["join_rule"] = "`open`, `token`, `invite` or `approval`. The last two need the enterprise flag." },
+            Fields = new() { ["join_rule"] = "`open`, `token`, `invite` or `approval`. The last two need the enterprise flag.", ["token"] = JoinToken },
             Rejections =
             [
                 .. OwnerGate,
@@ -130,8 +136,8 @@ internal static class NetworkCatalogue
                 - The join rule is updated. With `token`, a token in the request replaces the join token. Any other rule deletes the join token, which also sets
                   `token_changed` in the event.
                 - `open` and `token` delete pending invites. Every rule except `approval` deletes pending join requests.
-                - A node that sets a token is recorded as its setter. The token is [revoked](../admission.md#token-revocation) if that node departs as a
-                  [guest](../admission.md#guests) or reaches its fixed expiry.
+                - A node that sets a token is recorded as its setter. The token is [revoked](../admission.md#token-revocation) if another caller removes that
+                  node, or if it departs as a [guest](../admission.md#guests) or reaches its fixed expiry.
                 """,
             Events =
             [
@@ -152,10 +158,10 @@ internal static class NetworkCatalogue
             WhenFull = $"{FullState.Reserve} Removing the token is exempt.",
             Effects = """
                 - The new token replaces the old one, which stops working immediately.
-                - The token acts for the node that set it. It is [revoked](../admission.md#token-revocation) if that node departs as a
-                  [guest](../admission.md#guests) or reaches its fixed expiry.
+                - The token acts for the node that set it. It is [revoked](../admission.md#token-revocation) if another caller removes that
+                  node, or if it departs as a [guest](../admission.md#guests) or reaches its fixed expiry.
                 - While that node is a [suspended](set_member_suspended.md) member, the token's writes get `suspended`, and it sees only what an outsider sees.
-                  Kicking the suspended member revokes the token. Suspending a node that has already left the network does not affect the token.
+                  Suspending a node that has already left the network does not affect the token.
                 """,
             Events = [new("network.admin_token_changed", "The request sets a token, even the current one, or removes a token.")],
             MayYieldNoEvent = true,
@@ -238,7 +244,8 @@ internal static class NetworkCatalogue
             Fields = new()
             {
                 ["node_id"] = "The same as `requester_id`.",
-                ["name"] = "Returns only the network with this name. The list is empty if it does not exist or the caller may not see it.",
+                ["name"] = "Returns only the network with this name. The list is empty if it does not exist or the caller may not see it. No name finds "
+                    + "the backbone, and null gets `invalid_argument`.",
             },
             Rejections = [BadField, ListTooLarge],
             Effects = """
@@ -289,6 +296,7 @@ internal static class NetworkCatalogue
         [path + "join_rule"] = "`open`, `token` or `invite`. `approval` is reported as `invite`, because older clients reject other values.",
         [path + "approval"] = "True if the join rule is `approval`.",
         [path + "members"] = "The member count. For the backbone, it is visible only to registry admins, unless `DirectoryAccess` is `open`.",
+        [path + "owned_by_registry"] = "True if the registry owns the network, so that no member has the `owner` role.",
         [path + "max_members"] = "The member limit, if any.",
         [path + "peer_rules"] = "The [tag pairs](set_peer_rules.md) that determine which members are peers. Absent for the default, `*:*`.",
         [path + "join_token_set_by"] = $"The node that set the join token. Visible to {Allowed.Managers}.",

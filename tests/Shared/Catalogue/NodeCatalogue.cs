@@ -28,14 +28,17 @@ internal static class NodeCatalogue
                 new(AdminRequired, "The request has `external_id`, and the caller is not a registry admin."),
                 BadPublicKey,
                 new(ExternalIdInvalid, "The external id is longer than 256 bytes."),
-                new(KeyInUse, "The key is one of a node's last 32 former keys or, with `require_new`, a node's current key."),
+                new(
+                    KeyInUse,
+                    "The key is one of a node's last 32 former keys. A node's current key is rejected too with `require_new`, or with a non-empty "
+                    + "`external_id` that the node does not have."),
                 NodesAtLimit,
             ],
             WhenFull = $"{FullState.Growth} Requests with an already registered key are exempt.",
             Effects = """
                 - The node is created with the next id and key version 1. Ids are never reused. Id 2^32 − 1 is never assigned, because it is the exclusive upper
                   bound of the id range.
-                - If the key is already registered, the command returns its node and changes nothing, not even the external id.
+                - If the key is already registered, the command returns its node and changes nothing.
                 - Self-registering nodes get `rate_limited` if their source address exceeds the `RegistrationsPerMinute` option.
                 """,
             Events = [new("node.registered", "The node is new.")],
@@ -55,9 +58,9 @@ internal static class NodeCatalogue
                 - The node leaves each of its networks, even an enterprise network that it owns.
                 {Departed}
                 {Succession}
-                {GuestTokens}
+                {RevokedTokens}
                 - A registry admin's request creates [removals](../admission.md#removals), so the machine cannot return with the join keys that admitted it.
-                  With `allow_return`, the node is deleted as if its lease had lapsed, and the machine may re-enrol.
+                  With `allow_return`, it creates none, so the machine may re-enrol as if its lease had lapsed. Its tokens are still revoked.
                 - A node that retries its own successful request gets `unknown_signer`, because it no longer exists.
                 """,
             Events =
@@ -139,17 +142,29 @@ internal static class NodeCatalogue
         },
         new("get_node")
         {
-            Purpose = "Node ids and public keys are public, because nodes verify each other's signatures with them.",
-            Callers = $"{Allowed.Everyone}. A member of a network with peer rules is visible only to itself, its peers, callers that manage one of its "
-                + "networks with peer rules, and registry admins",
+            Purpose = "Nodes use it to look up the keys with which they verify each other's signatures.",
+            Callers = "the node itself, registry admins, the active members and admin tokens of its networks, and callers that manage a network with its "
+                + "invite or join request. If the `DirectoryAccess` option is `open`, every caller is allowed, even without a credential",
             Methods = ["GetNodeAsync"],
             Tool = ["node get"],
-            Rejections = [BadField, UnknownNode, new(NotAuthorized, "The node is a member of a network with peer rules, which hide it from the caller.")],
+            Rejections =
+            [
+                BadField,
+                new(NodeNotFound, "The node is not registered, or the caller may not see it."),
+                new(NotAuthorized, "The node is a member of a network with peer rules, which hide it from the caller."),
+            ],
+            Effects = """
+                - The backbone does not count as a shared network.
+                - A member of a network with [peer rules](set_peer_rules.md) is visible only to itself, its peers, callers that manage one of its networks with
+                  peer rules, and registry admins. This holds even if `DirectoryAccess` is `open`.
+                - The same callers can see the node's own [events](../queries.md#visible-events).
+                """,
             Answer = new()
             {
                 ["suspended"] = "True if the node is suspended in all its networks.",
                 ["expires_at"] = "The node's fixed expiry or lease expiry, whichever is earlier, in Unix seconds. Absent if it has neither.",
                 ["lifetime_s"] = "The lifetime of an ephemeral node, in seconds.",
+                ["renewed_at"] = "When an ephemeral node last [renewed](renew_node.md) its lease, in Unix seconds. Absent if no renewal is recorded.",
                 ["networks"] = "The node's networks that the caller may see, excluding the backbone.",
                 ["external_id"] = "The node's name in your own system. Visible only to the node itself and registry admins.",
                 ["former_keys"] = "The node's former keys, newest first. Visible only to registry admins.",

@@ -45,8 +45,7 @@ internal static class PeerCatalogue
                 - The rules govern [`list_peers`](list_peers.md), [`watch_peers`](watch_peers.md), [`are_peers`](are_peers.md), and access to values whose
                   readers are `peers`. Owners and admins get no additional peers.
                 - Under any rules other than `*:*`, a plain member can see only its peers' keys, including through [`get_node`](get_node.md) and events.
-                - All members' ids, roles, tags and events stay visible, as do the rules and any values whose readers are `viewers`. A node's key is public
-                  before it joins and after it leaves.
+                - All members' ids, roles, tags and events stay visible, as do the rules and any values whose readers are `viewers`.
                 """,
             Events = [new("network.peer_rules_changed", "The rules change.")],
             MayYieldNoEvent = true,
@@ -54,7 +53,8 @@ internal static class PeerCatalogue
         },
         new("list_peers")
         {
-            Purpose = "The list is always paginated, with a new page after 256 KiB. To follow changes as well, use [`watch_peers`](watch_peers.md).",
+            Purpose = "On the wire, the list is always paginated, with a new page after 256 KiB. Without a limit, `ListPeersAsync` fetches all pages. To "
+                + "follow changes as well, use [`watch_peers`](watch_peers.md).",
             Callers = Allowed.NodeOrAdmins,
             Methods = ["ListPeersAsync", "GetPeersAsync"],
             Tool = ["node peers"],

@@ -4,12 +4,16 @@ namespace Membership.TestSupport.Catalogue;
 internal static class SharedEffects
 {
     public const string NewRole = """
-        - The first member of an empty network becomes its owner. In an enterprise network, a later member gets the role that is
-          [pre-assigned](set_rbac_preassignments.md) to its external id. Otherwise it gets the `member` role.
+        - In an enterprise network, the new member gets the role that is [pre-assigned](set_rbac_preassignments.md) to its external id. Otherwise it gets the
+          `member` role, even in an empty network.
         """;
 
-    public const string Admitted = """
+    public const string ClearedByAdmission = """
         - The new member's invite and join request for the network are deleted, and any [removal](../admission.md#removals) of its key pair is cleared.
+        """;
+
+    public const string Admitted = $"""
+        {ClearedByAdmission}
         - If that removal has the cause `suspended`, the new member is [suspended](set_member_suspended.md) again, and the response has `suspended`.
         """;
 
@@ -21,21 +25,19 @@ internal static class SharedEffects
         """;
 
     public const string Succession = """
-        - If the owner departs, a [successor](../admission.md#succession) takes over. Non-guests are preferred to [guests](../admission.md#guests), then admins
-          to plain members, then (among non-guests) members that never expire. Ties go to the member that joined first. A suspended member takes over only if
-          all the others are suspended too. A network with no members left is not deleted.
+        - If the owner departs, its [successor](../admission.md#succession) is an admin that is neither a [guest](../admission.md#guests) nor suspended. Admins
+          that never expire are preferred, and ties go to the one that joined first. Without such an admin, the registry becomes the owner. A network with no
+          members left is not deleted.
         """;
 
-    public const string GuestTokens = """
-        - If the member is suspended or a guest, the tokens that it set are revoked: the admin token is deleted, the join token is replaced with one that admits
-          nobody, and join keys created with the admin token are revoked. Otherwise, the tokens stay valid.
+    public const string RevokedTokens = """
+        - If another caller removes the member, or it is suspended or a guest, the tokens that it set are revoked: the admin token is deleted, the join token is
+          replaced with one that admits nobody, and join keys created with the admin token are revoked. Otherwise, the tokens stay valid.
         """;
 
     /// <summary>The events that any mutation can yield, in place of another event or beside its own. The page of common checks describes them.</summary>
     public static string[] EventsOfAnyMutation { get; } =
         ["request.recorded", "invite.expired", EventRow.KeyOf("join_key.removed", "expired"), EventRow.KeyOf("join_request.removed", "expired")];
-
-    public static EventRow FirstJoiner { get; } = new("network.owner_changed", "The network had no members.", "first_joiner");
 
     public static EventRow InviteEndsByJoining { get; } = new("invite.revoked", "The new member had an invite to the network.", "joined");
 
@@ -45,7 +47,7 @@ internal static class SharedEffects
 
     public static EventRow InheritedExpiry { get; } = new("member.expiry_set", "The new member inherits the expiry of a guest.");
 
-    public static EventRow Successor { get; } = new("network.owner_changed", "The member was the owner, and another member takes over.", "succession");
+    public static EventRow Successor { get; } = new("network.owner_changed", "The member was the owner. `new_owner` is 0 for the registry.", "succession");
 
     public static EventRow KeyEndsByDemotion { get; } = new("join_key.removed", "For each join key created by a demoted member.", "creator_demoted");
 

@@ -27,12 +27,13 @@ internal static class SuspensionCatalogue
             Effects = """
                 - A suspended member is nobody's [peer](list_peers.md), and its own peer list is empty. It cannot get a [certificate](get_certificate.md), and
                   sees only what an outsider sees of the network.
-                - It gets `suspended` for any write that refers to the network, and for deregistering itself. It can still renew its lease, re-enrol, rotate its
-                  key, set its node values and use its other networks.
+                - It gets `suspended` for any write that refers to the network, including [re-enrolment](enrol_node.md), and for deregistering itself. It can
+                  still renew its lease, rotate its key, set its node values and use its other networks.
                 - Its join keys, its invites and the tokens that it set are disabled until it is resumed. If it departs while suspended, they are revoked.
-                - It cannot be made the owner, and succession skips it. If only suspended members remain, the first one becomes the owner and stays suspended.
+                - It cannot be made the owner, and succession skips it.
                 - If it departs for any reason, it gets a [removal](../admission.md#removals) with the cause `suspended`. Until you call
-                  [`lift_removal`](lift_removal.md), its join keys reject the machine, and any other admission makes it a suspended member again.
+                  [`lift_removal`](lift_removal.md), its join keys reject the machine, and enrolling with another key gets `suspended`. Any other admission
+                  makes it a suspended member again.
                 - Suspension does not invalidate existing certificates, or stop a new key pair from enrolling with a reusable join key.
                 - [Node suspension](set_node_suspended.md) is independent. A member is active only if neither its membership nor its node is suspended.
                 """,
@@ -50,8 +51,8 @@ internal static class SuspensionCatalogue
             Rejections = [BadField, NotAdmin, UnknownNode],
             WhenFull = FullState.Reserve,
             Effects = """
-                - A suspended node can only renew its lease, with [`renew_node`](renew_node.md) or by [re-enrolling](enrol_node.md). All its other writes get
-                  `suspended`.
+                - A suspended node can only [renew its lease](renew_node.md). All its other writes get `suspended`. That includes
+                  [re-enrolment](enrol_node.md), which still renews the lease.
                 - An owner remains the owner, but has no permissions.
                 - Each membership that the node loses leaves a [removal](../admission.md#removals) with the cause `suspended`. If the node expires or is
                   deregistered, its key pair therefore stays suspended in those networks, but not in others.

@@ -60,8 +60,9 @@ internal static class TransactionCatalogue
                   of `create_network`, or the node of `register_node` or `enrol_node`. It cannot refer to the network of `enrol_node`.
                 - A node placeholder that refers to no earlier registration is rejected by the protocol layer. If one reaches the state machine, it is treated
                   as an unknown node.
-                - A rejected transaction changes nothing and emits no events. If a condition or step caused the error, `condition` or `step` gives its index. A
-                  transaction that the state machine cannot decode is rejected without a step index.
+                - A rejected transaction emits no events and changes nothing, except that an [enrolment](enrol_node.md) that fails with `suspended` still renews
+                  the lease. If a condition or step caused the error, `condition` or `step` gives its index. A transaction that the state machine cannot decode
+                  is rejected without a step index.
                 - A network admin token must belong to the first existing network that the steps refer to or, if there is none, that the conditions refer to.
                 - If a step finds that the caller is not a member, the code is `not_a_member` or `network_not_found`, depending on whether the caller could see
                   the network before the transaction.

@@ -217,7 +217,8 @@ internal static class ValueCatalogue
         },
         new("list_values")
         {
-            Purpose = "The list is always paginated. A page can be short or empty even though it has `next`.",
+            Purpose = "On the wire, the list is always paginated, and a page can be short or empty even though it has `next`. Without a limit, "
+                + "`ListValuesAsync` fetches all pages.",
             Callers = "every caller that may see the scope. The list has only the values that the caller may read",
             Methods = ["ListValuesAsync"],
             Tool = ["value list"],

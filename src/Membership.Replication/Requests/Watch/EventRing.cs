@@ -11,7 +11,8 @@ namespace Membership.Replication.Watch;
 /// </summary>
 /// <remarks>
 /// The ring holds every event from <see cref="OldestRevision"/> on. A reader that asks for older events learns that they are gone, and never receives only
-/// a part of them. To remove an event, the writer first moves the tail past the event's position, and then empties the slot. A reader copies a slot and
+/// a part of them. A reader that reaches a <see cref="HeldRecordsChanged"/> learns the same, because those changes have no events.
+/// To remove an event, the writer first moves the tail past the event's position, and then empties the slot. A reader copies a slot and
 /// then checks the tail. So the reader detects an event that was removed during the copy.
 /// </remarks>
 internal sealed class EventRing
@@ -239,6 +240,7 @@ internal sealed class EventRing
                 if (whole >= max) return new(events.DrainToImmutable(), revision);
             }
 
+            if (slot.Unpacked is HeldRecordsChanged) return events.Count > 0 ? new(events.DrainToImmutable(), revision) : new([], from, revision + 1);
             if (by?.Selects(slot.Subjects, slot.Unpacked) == false) continue;
             if (At(position, slot, mark) is not { } applied) return Gone(from);
             if (!selects(applied)) continue;

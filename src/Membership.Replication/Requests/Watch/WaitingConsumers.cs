@@ -134,6 +134,13 @@ internal sealed class WaitingConsumers(EventRing ring, Func<EventSubjects, Netwo
 
     private void Assign(long position, EventSubjects subjects, Event? unpacked)
     {
+        if (unpacked is HeldRecordsChanged)
+        {
+            // Watchers find the gap by reading for themselves. Peer streams notice expiries without events.
+            foreach (var (_, list) in _topics.Where(static topic => !topic.Key.IsOfPeers)) Note(list, position: null);
+            return;
+        }
+
         Add(default);
         if (subjects.Network is { } network) AddForAll(new(network, null));
         foreach (var affected in AffectedNetworks.Of(unpacked)) Add(new(affected, null));

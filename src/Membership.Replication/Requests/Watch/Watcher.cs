@@ -19,7 +19,14 @@ public sealed record WatchFilter
     public NodeId? Node { get; init; }
 
     /// <summary>The actions of the events, such as <c>network.joined</c>; empty for all but <see cref="RequestRecorded"/>.</summary>
-    public IReadOnlySet<string> Actions { get; init; } = FrozenSet<string>.Empty;
+    /// <exception cref="ArgumentException">An action does not exist.</exception>
+    public IReadOnlySet<string> Actions
+    {
+        get;
+        init => field = value.FirstOrDefault(action => !EventReader.IsAction(action)) is { } unknown
+            ? throw new ArgumentException($"No event has the action '{unknown}'. The event reference lists the actions.", nameof(value))
+            : value;
+    } = FrozenSet<string>.Empty;
 
     /// <summary>Returns whether the filter selects this event.</summary>
     /// <remarks>The networks of a suspended node are known only for events that a replica has delivered.</remarks>

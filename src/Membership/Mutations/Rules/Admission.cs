@@ -21,12 +21,11 @@ internal static class Admission
     /// <summary>Returns true when a node has at least this number of memberships.</summary>
     public static bool HasMemberships(MutationContext c, NodeId node, int count) => c.State.Tables.Members.HasAtLeast(node, count);
 
-    /// <summary>
-    /// Adds the node as a member and emits the events. The first member of an empty network becomes its owner, regardless of pre-assigned roles.
-    /// </summary>
+    /// <summary>Adds the node as a member and emits the events.</summary>
     public static void Admit(MutationContext c, Network network, NodeId id, Node node, Role? given = null, uint? keyId = null)
     {
-        var empty = !c.State.Tables.Owners.ContainsKey(network.Id);
+        // Only up to state version 13 can a network lack an owner. Its first member then gets that role.
+        var empty = !c.State.Tables.HasOwner(network);
         var role = empty ? Role.Owner : given ?? PreAssignedRoles.Of(c, network, node.ExternalId) ?? Role.Member;
         c.State.AddMember(network.Id, id, NewMember(c, role));
         c.Results = c.Results with { Role = role };

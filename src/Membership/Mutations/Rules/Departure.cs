@@ -14,21 +14,20 @@ internal static class Departure
         if (c.StateVersion == 11) Version11KeyMemory.NoteDeparture(c, network, node);
         if (c.StateVersion >= StateVersions.Guests) Removals.NoteDeparture(c, network, node, member, ending);
         if (c.StateVersion >= StateVersions.KeptExpiries) KeptExpiries.NoteDeparture(c.State, network, node, member);
-        if (c.StateVersion == 12 && Version12Tokens.EndWithDeparture(c, network, node)) MemberTokens.Revoke(c, network, node);
-        if (c.StateVersion >= StateVersions.KeptExpiries && MemberTokens.EndWithDeparture(c, network, node)) MemberTokens.Revoke(c, network, node);
+        if (MemberTokens.EndWithDeparture(c, network, node)) MemberTokens.Revoke(c, network, node);
         c.State.RemoveMember(network, node, member);
         InviteRemoval.SentBy(c, node, network, inviteCause);
         if (member.Role >= Role.Admin) JoinKeyRemoval.CreatedBy(c, node, network, JoinKeyCause.CreatorLeft);
         if (member.Role == Role.Owner) Succeed(c, network, node);
     }
 
-    /// <summary>Gives a network without an owner its successor, if it has one.</summary>
+    /// <summary>Gives a network without an owner to its successor, or else to the registry.</summary>
     public static void Succeed(MutationContext c, NetworkId network, NodeId former)
     {
-        if (Succession.Find(c.State.Tables, network) is not { IsNobody: false } successorId) return;
-        var successor = c.State.GetMember(network, successorId);
-        c.State.ChangeMember(network, successorId, successor with { Role = Role.Owner });
-        c.EmitOwnerChanged(new(network, former, successorId, OwnerChangeCause.Succession));
+        var successor = Succession.Find(c.State.Tables, network);
+        if (successor.IsNobody && c.StateVersion < StateVersions.RegistryOwner) return;
+        RoleChange.SetOwner(c, network, successor);
+        c.EmitOwnerChanged(new(network, former, successor, OwnerChangeCause.Succession));
     }
 
     /// <summary>Returns the networks of a node in ascending order. The list is a copy, so the caller can change the memberships.</summary>

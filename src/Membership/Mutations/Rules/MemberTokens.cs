@@ -1,4 +1,5 @@
 using Membership.Events;
+using Membership.Legacy;
 using Membership.State;
 
 namespace Membership.Mutations;
@@ -17,8 +18,15 @@ internal static class MemberTokens
 
     /// <summary>Returns true when the tokens of a member end with its present departure.</summary>
     /// <remarks>After a guest has gone, nothing would revoke its tokens at its expiry. Paused tokens must not resume, either.</remarks>
-    public static bool EndWithDeparture(MutationContext c, NetworkId network, NodeId node) =>
-        Guest.EndOf(c, network, node) != ExpiryTables.Never || c.State.Tables.HaveTokensExpired(network, node) || c.State.Tables.IsSuspended(network, node);
+    public static bool EndWithDeparture(MutationContext c, NetworkId network, NodeId node)
+    {
+        if (c.StateVersion < StateVersions.KeptExpiries) return c.StateVersion == 12 && Version12Tokens.EndWithDeparture(c, network, node);
+        var isRemoved = c.Actor.Kind != ActorKind.System && !c.Actor.Is(node);
+        if (isRemoved && c.StateVersion >= StateVersions.RemovedTokens) return true;
+        return Guest.EndOf(c, network, node) != ExpiryTables.Never
+            || c.State.Tables.HaveTokensExpired(network, node)
+            || c.State.Tables.IsSuspended(network, node);
+    }
 
     /// <summary>Revokes the tokens that a member has set, and the join keys that they have created.</summary>
     public static void Revoke(MutationContext c, NetworkId id, NodeId node)

@@ -22,18 +22,23 @@ internal static class RoleChange
         JoinKeyRemoval.CreatedBy(c, node, network, JoinKeyCause.CreatorDemoted);
     }
 
-    /// <summary>Makes another member the owner. The former owner becomes an admin.</summary>
-    /// <returns>The former owner.</returns>
+    /// <summary>Makes another member the owner, or the registry for node 0. A member that was the owner becomes an admin.</summary>
+    /// <returns>The former owner; node 0 for the registry.</returns>
     public static NodeId Transfer(MutationContext c, NetworkId network, NodeId node, in Member member)
     {
-        // This has no version check, because a network that lost its owner in version 12 still has none after the upgrade.
         if (Version12Ownership.TryClaim(c, network, node, member)) return NodeId.Nobody;
-
-        var oldOwner = c.State.Tables.Owners.Get(network);
-        var old = c.State.GetMember(network, oldOwner);
-        c.State.ChangeMember(network, oldOwner, old with { Role = Role.Admin });
-        c.State.ChangeMember(network, node, member with { Role = Role.Owner });
+        if (c.State.Tables.Owners.TryGetValue(network, out var oldOwner))
+            c.State.ChangeMember(network, oldOwner, c.State.GetMember(network, oldOwner) with { Role = Role.Admin });
+        SetOwner(c, network, node);
         c.Emit(new OwnershipTransferred(network, oldOwner, node, member.Role));
         return oldOwner;
+    }
+
+    /// <summary>Records a member as the owner, or the registry for node 0. No other member may have that role.</summary>
+    public static void SetOwner(MutationContext c, NetworkId id, NodeId node)
+    {
+        var network = c.State.GetNetwork(id);
+        if (network.IsOwnedByRegistry != node.IsNobody) c.State.ChangeNetwork(network with { IsOwnedByRegistry = node.IsNobody });
+        if (!node.IsNobody) c.State.ChangeMember(id, node, c.State.GetMember(id, node) with { Role = Role.Owner });
     }
 }

@@ -13,7 +13,7 @@ internal static class TimeCorrection
         var networks = c.State.Tables.Ends.AreDates ? MakeRoom(c) : [];
         ClusterClock.SetBack(c.State, now);
         c.Emit(new ClusterTimeCorrected(before, now));
-        foreach (var network in networks.Where(network => !c.State.Tables.Owners.ContainsKey(network))) Departure.Succeed(c, network, NodeId.Nobody);
+        foreach (var network in networks.Where(id => !c.State.Tables.HasOwner(c.State.GetNetwork(id)))) Departure.Succeed(c, network, NodeId.Nobody);
     }
 
     // Newer records may have taken the places of expired ones. Returns the networks that may need a new owner.
@@ -43,7 +43,7 @@ internal static class TimeCorrection
         List<TimeKey> members = [];
         foreach (var (id, network) in c.State.Tables.Networks)
         {
-            if (!IsOverfull(c, network) && c.State.Tables.Owners.ContainsKey(id)) continue;
+            if (!IsOverfull(c, network) && c.State.Tables.HasOwner(network)) continue;
             foreach (var (key, _) in c.State.Tables.Ends.MembersByNetwork.Between(new(id, 0, default), new(id, c.Now + 1, default))) Add(id, key.Node);
             foreach (var node in c.State.Tables.FindUnindexed(id, c.Now, c.Now)) Add(id, node);
         }
@@ -51,7 +51,7 @@ internal static class TimeCorrection
         members.Sort();
         return members;
 
-        void Add(NetworkId network, NodeId node) => members.Add(new(c.State.Tables.Ends.EndOf(network, node), network, node.Value));
+        void Add(NetworkId network, NodeId node) => members.Add(new(c.State.Tables.Ends.EndOf(network, node), network, node.Number));
     }
 
     private static bool IsOverfull(MutationContext c, Network network) => network.Policy.MaxMembers is > 0 and var max && c.State.CountHeld(network.Id) > max;

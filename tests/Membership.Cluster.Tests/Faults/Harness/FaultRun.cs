@@ -132,7 +132,7 @@ internal sealed class FaultRun(int seed, ClusterSize size, string folder, RunCou
         var networks = new Dictionary<uint, uint>();
         foreach (var creator in nodes.Take(NetworkCount))
         {
-            var network = new NewNetwork { Creator = new(creator), Name = $"n{creator}", Enterprise = true };
+            var network = new NewNetwork { Creator = new(creator), Name = $"n{creator}", Enterprise = true, JoinRule = JoinRule.Open };
             if (networks.Count == 0) network = network with { JoinRule = JoinRule.Token, JoinToken = RegistryClient.JoinToken };
             networks.Add((await admin.CreateNetworkAsync(network)).Require().Network.Value, creator);
         }

@@ -104,7 +104,7 @@ internal sealed class ProcessFaults(FaultCluster cluster, Random random, RunCoun
         var (victim, behind) = Draw(2) is [var one, var other] ? (one, other) : default;
         (victim.IsSupervised, behind.IsSupervised) = (false, false);
         await cluster.KillAsync(behind.Id);
-        await cluster.TransferAsync(victim);
+        _ = await cluster.TransferAsync(victim);
         await Task.Delay(random.Next(4_000));
         for (var count = random.Next(1, 4); count > 0; count--)
         {
@@ -139,7 +139,7 @@ internal sealed class ProcessFaults(FaultCluster cluster, Random random, RunCoun
         if ((await cluster.RemoveAsync(healthy)).Code == Code.Ok) throw new InvalidOperationException($"{healthy.Id} was removed beside the wiped {victim.Id}.");
         if ((await cluster.TransferAsync(victim)).Code == Code.Ok) throw new InvalidOperationException($"The wiped {victim.Id} was made the leader.");
 
-        await cluster.RemoveAsync(victim);
+        _ = await cluster.RemoveAsync(victim);
         await RestartAsync(down);
         await cluster.WipeAsync(victim, Limit);
         var adding = cluster.AddAsync(victim);

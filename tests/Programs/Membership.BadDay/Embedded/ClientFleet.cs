@@ -31,8 +31,10 @@ internal sealed class ClientFleet(Hosts hosts, Uri? proxy) : IAsyncDisposable
     {
         for (var first = 0; first < count; first += NetworkSize)
         {
-            var network = (await hosts.Admin.CreateNetworkAsync(new() { Creator = owner, Name = $"site-{first}", Enterprise = true })).Require().Network;
-            var key = (await hosts.Admin.CreateJoinKeyAsync(network, new() { Enrols = true, NodeLifetime = TimeSpan.FromDays(1) })).Require().Key;
+            var network = (await hosts.Admin.CreateNetworkAsync(
+                new() { Creator = owner, Name = $"site-{first}", Enterprise = true, JoinRule = JoinRule.Open })).Require().Network;
+            var key = (await hosts.Admin.CreateJoinKeyAsync(
+                network, new() { Enrols = true, NodeLifetime = TimeSpan.FromDays(1), Uses = NewJoinKey.Unlimited, Expiry = Expiry.Never })).Require().Key;
             Machines.AddRange(Enumerable.Range(first + 1, Math.Min(NetworkSize, count - first)).Select(number => new Machine(number, network, key)));
         }
     }

@@ -55,7 +55,7 @@ internal sealed class ClientsUnderFaults(Hosts hosts, ClientFleet fleet, SoakRep
 
         bool IsForgotten(ClientFleet.Machine gone) => gone.State.Peers.IsEmpty && !fleet.Machines.Exists(other => other.State.Peers.ContainsKey(nodes[gone]));
 
-        ValueTask<int> CountRenewedAsync() => admin.EnumerateNodesAsync(new NodeSelection())
+        ValueTask<int> CountRenewedAsync() => admin.EnumerateNodesAsync(NodeSelection.All)
             .CountAsync(node => node.RenewedAt > since && fleet.Machines.Exists(machine => nodes[machine] == node.Address.Node));
     }
 }

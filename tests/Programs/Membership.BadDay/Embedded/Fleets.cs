@@ -39,8 +39,10 @@ internal sealed class Fleets(SoakSettings settings, Hosts hosts, LoadBalancer ba
     {
         var keys = await Task.WhenAll(Enumerable.Range(0, (count / NetworkSize) + 1).Select(async _ =>
         {
-            var network = (await hosts.Admin.CreateNetworkAsync(new() { Creator = _owner, Name = $"site-{++_networks}" })).Require().Network;
-            return (await hosts.Admin.CreateJoinKeyAsync(network, new() { Enrols = true, NodeLifetime = lease })).Require().Key;
+            var network = (await hosts.Admin.CreateNetworkAsync(
+                new() { Creator = _owner, Name = $"site-{++_networks}", JoinRule = JoinRule.Open, Enterprise = false })).Require().Network;
+            return (await hosts.Admin.CreateJoinKeyAsync(
+                network, new() { Enrols = true, NodeLifetime = lease, Uses = NewJoinKey.Unlimited, Expiry = Expiry.Never })).Require().Key;
         }));
         return [.. Enumerable.Range(0, count).Select(i => new StormMachine(++_machines, keys[i / NetworkSize], settings, hosts, balancer, report))];
     }

@@ -22,7 +22,8 @@ internal sealed class OtherCallers(LoadBalancer balancer, SoakReport report)
     {
         var owner = await RegisterAsync(admin, 2);
         var laptop = await RegisterAsync(admin, 3);
-        var network = (await admin.CreateNetworkAsync(new() { Creator = owner, Name = "tenant", Enterprise = true })).Require().Network;
+        var network = (await admin.CreateNetworkAsync(
+            new() { Creator = owner, Name = "tenant", Enterprise = true, JoinRule = JoinRule.Open })).Require().Network;
         (await admin.JoinNetworkAsync(laptop, network)).Require();
         var revoked = (await admin.CreateJoinKeyAsync(network, new())).Require();
         (await admin.RevokeJoinKeyAsync(network, revoked.KeyId)).Require();

@@ -75,9 +75,11 @@ internal sealed class Soak(SoakSettings settings, Hosts hosts, LoadBalancer bala
     {
         await Task.WhenAll(hosts.All.Select(host => hosts.StartAsync(host, bootstrap: true)));
         var owner = await OtherCallers.RegisterAsync(hosts.Admin, 1);
-        var network = (await hosts.Admin.CreateNetworkAsync(new() { Creator = owner, Name = "fleet", Enterprise = true })).Require().Network;
+        var network = (await hosts.Admin.CreateNetworkAsync(
+            new() { Creator = owner, Name = "fleet", Enterprise = true, JoinRule = JoinRule.Open })).Require().Network;
         (await hosts.Admin.DeclareValueAsync(new(FleetHostProgram.Endpoint) { Readers = ValueAccess.Peers, Writers = ValueAccess.Holder })).Require();
-        var key = (await hosts.Admin.CreateJoinKeyAsync(network, new() { Enrols = true, NodeLifetime = settings.Lease })).Require().Key;
+        var key = (await hosts.Admin.CreateJoinKeyAsync(
+            network, new() { Enrols = true, NodeLifetime = settings.Lease, Uses = NewJoinKey.Unlimited, Expiry = Expiry.Never })).Require().Key;
         var agents = new Agents(settings, hosts, balancer, report, key);
         var others = new OtherCallers(balancer, report);
         await others.PrepareAsync(hosts.Admin);

@@ -33,7 +33,8 @@ internal sealed record Fleet(int Nodes, int Networks)
     {
         var owner = (await membership.RegisterNodeAsync(PublicKeyOf(0))).Require().Node;
         await Parallel.ForAsync(1, Networks + 1, new ParallelOptions { MaxDegreeOfParallelism = RealLoad.Clients }, async (number, cancel) =>
-            (await membership.CreateNetworkAsync(new() { Creator = owner, Name = $"net-{number}", Enterprise = true }, cancel)).Require());
+            (await membership.CreateNetworkAsync(
+                new() { Creator = owner, Name = $"net-{number}", Enterprise = true, JoinRule = JoinRule.Open }, cancel)).Require());
 
         // The transactions run one after another, so that the ids follow the numbers. The next one is prepared meanwhile.
         Task running = Task.CompletedTask;

@@ -47,7 +47,8 @@ internal sealed class WebHost(string folder) : IDisposable
         await using var admin = new MembershipClient(
             new() { Cluster = ReplicaPlan.ClusterId, Replicas = [new("127.0.0.1", ClientPort.Port)] }, ClientIdentity.AdminToken(_token));
         await fleet.SeedAsync(admin);
-        _joinKey = (await admin.CreateJoinKeyAsync(new(1), new() { Enrols = true, NodeLifetime = Fleet.Lease })).Require().Key;
+        _joinKey = (await admin.CreateJoinKeyAsync(
+            new(1), new() { Enrols = true, NodeLifetime = Fleet.Lease, Uses = NewJoinKey.Unlimited, Expiry = Expiry.Never })).Require().Key;
     }
 
     /// <summary>Signs the requests of new machines in advance, because the host needs the cores later.</summary>

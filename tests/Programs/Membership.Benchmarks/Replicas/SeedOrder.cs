@@ -15,7 +15,8 @@ internal sealed record SeedOrder(int Nodes, int Networks)
     {
         await Parallel.ForAsync(0, Nodes, AtOnce, async (_, cancel) => (await membership.RegisterNodeAsync(NewKey(), cancel: cancel)).Require());
         await Parallel.ForAsync(1, Networks + 1, AtOnce, async (number, cancel) =>
-            (await membership.CreateNetworkAsync(new() { Creator = new(1), Name = $"net-{number}", Enterprise = true }, cancel)).Require());
+            (await membership.CreateNetworkAsync(
+                new() { Creator = new(1), Name = $"net-{number}", Enterprise = true, JoinRule = JoinRule.Open }, cancel)).Require());
         return true;
     }
 

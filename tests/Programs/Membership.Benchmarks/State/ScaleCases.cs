@@ -77,7 +77,7 @@ internal sealed class ManyNetworksCase : IScaleCase
         return results;
     }
 
-    private CreateNetwork Create(string name) => new() { Creator = _owner, Name = name };
+    private CreateNetwork Create(string name) => new() { Creator = _owner, Name = name, JoinRule = JoinRule.Open, Enterprise = false };
 
     private double Time(List<Mutation> mutations) => _sample.Apply(mutations).TotalMicroseconds / mutations.Count;
 }

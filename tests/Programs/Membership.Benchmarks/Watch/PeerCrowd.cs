@@ -28,7 +28,8 @@ internal sealed class PeerCrowd(int[] ports, int leaderPort) : IAsyncDisposable
         for (var left = count; left > 0; left--)
         {
             List<NodeId> members = [(await _admin.RegisterNodeAsync(NewKey())).Require().Node];
-            var network = (await _admin.CreateNetworkAsync(new() { Creator = members[0], Name = $"mesh-{_networks.Count}", Enterprise = true }))
+            var network = (await _admin.CreateNetworkAsync(
+                new() { Creator = members[0], Name = $"mesh-{_networks.Count}", Enterprise = true, JoinRule = JoinRule.Open }))
                 .Require().Network;
             _lastNetwork = network;
             foreach (var part in Enumerable.Range(1, size - 1).Chunk(NodesInTransaction))

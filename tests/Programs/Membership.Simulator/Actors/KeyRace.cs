@@ -20,7 +20,7 @@ internal sealed class KeyRace(SimulatedCluster cluster, Func<Client> newClient, 
 
         var admin = newClient();
         var nodes = await Task.WhenAll(Enumerable.Range(0, Racers + 1).Select(async _ => (await newClient().ChangeAsync(new RegisterNode(keys.Next()))).Node));
-        var network = (await admin.ChangeAsync(new CreateNetwork { Creator = nodes[0], Name = "race" })).Network;
+        var network = (await admin.ChangeAsync(new CreateNetwork { Creator = nodes[0], Name = "race", JoinRule = JoinRule.Open, Enterprise = false })).Network;
         await admin.ChangeAsync(new CreateJoinKey(network, KeyId, Verifier) { Uses = 1 });
 
         var joins = Task.WhenAll(nodes[1..].Select(node => JoinAsync(node, network)));

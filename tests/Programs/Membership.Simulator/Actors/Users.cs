@@ -26,8 +26,8 @@ internal sealed class Users(SimulatedCluster cluster)
         while (nodes.Count < 5) nodes.Add((await client.ChangeAsync(new RegisterNode(_keys.Next()))).Node.Value);
 
         // The workload expects a token for the first network, so the clients use the second one.
-        await client.ChangeAsync(new CreateNetwork { Creator = new(nodes[0]), Name = "first" });
-        var network = await client.ChangeAsync(new CreateNetwork { Creator = new(nodes[0]), Name = "second", Enterprise = true });
+        await client.ChangeAsync(new CreateNetwork { Creator = new(nodes[0]), Name = "first", JoinRule = JoinRule.Open, Enterprise = false });
+        var network = await client.ChangeAsync(new CreateNetwork { Creator = new(nodes[0]), Name = "second", Enterprise = true, JoinRule = JoinRule.Open });
         Workload = new(new Dictionary<uint, uint> { [network.Network.Value] = nodes[0] }, nodes[..^1], nodes[^1..]);
     }
 

@@ -47,7 +47,7 @@ internal sealed class StabilityRules(SimulatedCluster cluster)
         for (var sequence = 1UL; !until.IsCompleted; sequence++)
         {
             var proposal = new Proposal(new(session, sequence), default, Actor.Admin(), Probe.Change);
-            await machine.CallAsync(replica => replica.ProposeAsync(proposal));
+            _ = await machine.CallAsync(replica => replica.ProposeAsync(proposal));
             await cluster.WaitAsync(pause);
         }
     }

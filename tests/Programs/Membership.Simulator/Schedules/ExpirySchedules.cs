@@ -50,7 +50,7 @@ internal static class ExpirySchedules
         await stage.UntilAsync(() => subscribers.Handled > 0, "the subscription begins");
         var host = (await client.ChangeAsync(new RegisterNode(keys.Next()))).Node;
         var guest = (await client.ChangeAsync(new RegisterNode(keys.Next()))).Node;
-        var network = (await client.ChangeAsync(new CreateNetwork { Creator = host, Name = "held" })).Network;
+        var network = (await client.ChangeAsync(new CreateNetwork { Creator = host, Name = "held", JoinRule = JoinRule.Open, Enterprise = false })).Network;
         await client.ChangeAsync(new JoinNetwork(guest, network));
         await client.ChangeAsync(new SetMemberExpiry(network, guest, TimeSpan.FromHours(1)));
         await CompareAsync(isHeld: false, members: 2);

@@ -137,7 +137,7 @@ internal static class ProgressSchedules
         followers[1].Crash();
         for (var i = 0; i < 100; i++)
         {
-            await leader.Life!.Replica.ProposeAsync(new SetValue(Scope.Cluster, $"v{i}", $"{stage.Cluster.Chance.NextDouble()}"), Actor.Admin());
+            _ = await leader.Life!.Replica.ProposeAsync(new SetValue(Scope.Cluster, $"v{i}", $"{stage.Cluster.Chance.NextDouble()}"), Actor.Admin());
             await stage.ChangeAsync(leader);
             await ProposeBallastAsync(leader, 5_000);
         }

@@ -1,0 +1,30 @@
+using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Membership.Web.Authentication;
+
+/// <summary>Finds the authorization that ASP.NET Core applies to a request's route.</summary>
+internal static class RoutePolicy
+{
+    /// <summary>Marks the library's routes that a suspended node may still use.</summary>
+    public static object AdmitsSuspended { get; } = new();
+
+    /// <summary>Returns the route's combined policy, or else the fallback policy; null for neither.</summary>
+    public static Task<AuthorizationPolicy?> FindAsync(HttpContext context)
+    {
+        var route = context.GetEndpoint()?.Metadata ?? EndpointMetadataCollection.Empty;
+        return AuthorizationPolicy.CombineAsync(
+            context.RequestServices.GetRequiredService<IAuthorizationPolicyProvider>(),
+            route.GetOrderedMetadata<IAuthorizeData>(),
+            route.GetOrderedMetadata<AuthorizationPolicy>());
+    }
+
+    /// <summary>Returns true when a <see cref="MemberRequirement"/> of the route names this network.</summary>
+    public static async Task<bool> NamesAsync(HttpContext context, NetworkId network)
+    {
+        var ofAttributes = context.GetEndpoint()?.Metadata.GetOrderedMetadata<IAuthorizationRequirementData>().SelectMany(data => data.GetRequirements());
+        var ofPolicy = (await FindAsync(context))?.Requirements ?? [];
+        return ofPolicy.Concat(ofAttributes ?? []).OfType<MemberRequirement>().Any(requirement => requirement.NetworkOf(context) == network);
+    }
+}

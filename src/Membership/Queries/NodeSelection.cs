@@ -1,0 +1,41 @@
+namespace Membership.Queries;
+
+/// <summary>Selects nodes from the list of all nodes. The result of such a query also contains the keys and external ids of the nodes.</summary>
+/// <remarks>A null or empty external id throws, so that a missing claim cannot select other people's nodes. <see cref="All"/> is the whole fleet.</remarks>
+public sealed record NodeSelection
+{
+    /// <summary>Selects the node that has or had a key.</summary>
+    public NodeSelection(PublicKey PublicKey) => this.PublicKey = PublicKey;
+
+    /// <summary>Selects the nodes with an external id.</summary>
+    /// <exception cref="ArgumentException">The id is null or empty.</exception>
+    public NodeSelection(string ExternalId)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(ExternalId);
+        this.ExternalId = ExternalId;
+    }
+
+    /// <summary>Selects the node that has or had a key, if it also has the external id.</summary>
+    /// <exception cref="ArgumentException">The id is null or empty.</exception>
+    public NodeSelection(PublicKey PublicKey, string ExternalId)
+        : this(ExternalId) => this.PublicKey = PublicKey;
+
+    private NodeSelection()
+    {
+    }
+
+    /// <summary>Selects every node.</summary>
+    public static NodeSelection All { get; } = new();
+
+    /// <summary>The key that the node has or had; null for any key.</summary>
+    public PublicKey? PublicKey { get; internal init; }
+
+    /// <summary>The external id of the nodes; null for any.</summary>
+    public string? ExternalId { get; internal init; }
+
+    /// <summary>False to ignore the case of ASCII letters in <see cref="ExternalId"/>, as for email addresses. Default true.</summary>
+    public bool Exact { get; init; } = true;
+
+    internal bool Selects(string externalId) =>
+        ExternalId is null || externalId == ExternalId || (!Exact && ExternalIdFolding.Fold(externalId) == ExternalIdFolding.Fold(ExternalId));
+}
