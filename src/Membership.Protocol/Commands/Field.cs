@@ -311,7 +311,7 @@ internal static class Field
     public static readonly Field<int> Step = new("step", FieldTypes.Int, "The zero-based index of a transaction step.", "0");
     public static readonly NamedField Steps = new(
         "steps", "The writes, which are applied in order.",
-        """[{"type":"create_network","node_id":1,"name":"ops"},{"type":"join_network","node_id":2,"network_id":{"step":0}}]""");
+        """[{"type":"create_network","name":"ops","join_rule":"open"},{"type":"join_network","node_id":2,"network_id":{"step":0}}]""");
     public static readonly Field<bool> Suspended = new(
         "suspended", FieldTypes.Flag, "True if the member or node is suspended, and so has no peers or permissions.", "true");
     public static readonly Field<ImmutableArray<string>> Tags = new(

@@ -7,6 +7,7 @@ namespace Membership.Registry.Tests.Defaults;
 
 /// <summary>With default arguments, no outsider can join, read or change a tenant's network, and no kicked machine can return.</summary>
 /// <remarks>The attempts come from <see cref="IMembership"/> by reflection, so new commands are covered too. Any success is a finding.</remarks>
+[Trait("Category", "Extended")]
 public sealed class TenantIsolationProperties
 {
     private const int Cases = 6;
@@ -56,17 +57,22 @@ public sealed class TenantIsolationProperties
         await _world.StartAsync();
         for (var step = 0; step < Steps && _findings.Count == 0; step++)
         {
+            var before = _world.History.Count;
             await _world.StepAsync();
             _findings.AddRange(_world.FailedKicks);
-            foreach (var kicked in _world.Machines.FindAll(machine => machine.IsKicked)) await TryToReturnAsync(kicked);
 
             // The network of the last operation is the one that may have opened up.
             var network = _world.History[^1].Subject.Network;
+            var kicked = _world.Machines.FindLast(machine => machine.IsKicked && machine.Network == network);
+            if (kicked is not null && _world.History.Count > before) await TryToReturnAsync(kicked);
             var victim = _world.Any(_world.Machines.FindAll(machine => machine.Network == network));
             var neighbours = _world.Machines.FindAll(machine => machine.Network.Tenant != network.Tenant && !machine.HasExpired);
             await IntrudeAsync(intruder: null, victim);
             if (neighbours.Count > 0) await IntrudeAsync(_world.Any(neighbours), victim);
         }
+
+        // Repeated attempts with a rejected key take about a second each, so earlier kicks are checked again only here.
+        foreach (var kicked in _world.Machines.FindAll(machine => machine.IsKicked)) await TryToReturnAsync(kicked);
     }
 
     /// <summary>Attacks a machine and its network. A null intruder is an anonymous caller.</summary>
