@@ -39,7 +39,7 @@ public sealed record Proposal(RequestId RequestId, Fingerprint Fingerprint, Acto
     public ShapeFault? CheckShape() =>
         Settled >= RequestId.Sequence ? new(Code.InvalidArgument, "settled")
         : Mutation is null ? new(Code.InvalidArgument, "type")
-        : CheckShape(Mutation) ?? FindUnusedToken(Mutation) ?? StandIns.FindMisuse(Mutation);
+        : CheckShape(Mutation) ?? FindUnusedToken(Mutation) ?? StandInMisuse.Find(Mutation);
 
     /// <summary>Checks the reason, the name and the fields of a mutation.</summary>
     internal static ShapeFault? CheckShape(Mutation mutation) =>

@@ -219,7 +219,9 @@ public sealed class ResponseVariantTests(ITestOutputHelper output)
         await SignedAsync(alice, "list_join_requests", """ "requests":[{"network_id":1,"node_id":3,"timestamp":"*"}] """, ("network_id", 1));
         await SignedAsync(alice, "decide_join_request", """ "network_id":1,"target_node_id":3 """, ("network_id", 1), ("target_node_id", 3), ("approve", false));
 
-        await SignedAsync(alice, "create_join_key", """ "network_id":1,"key_id":"*","key":"*","uses":2,"member_lifetime_s":0,"tags":[] """, ("network_id", 1), ("label", "ci"), ("uses", 2));
+        await SignedAsync(
+            alice, "create_join_key", """ "network_id":1,"key_id":"*","key":"*","uses":2,"member_lifetime_s":0,"tags":[] """,
+            ("network_id", 1), ("label", "ci"), ("uses", 2), ("expires_in_s", 0));
         var (id, key) = (_last.GetProperty("key_id").GetUInt32(), _last.GetProperty("key").GetString());
         await SignedAsync(carol, "join_with_key", """ "network_id":1,"address":"1:0001.0000.0003","role":"member" """, ("node_id", carol.Id), ("key", key));
         var listed = $$"""{"key_id":{{id}},"label":"ci","creator_node_id":1,"created":"*","uses":2,"used":1,"tags":[],"member_lifetime_s":0}""";

@@ -94,7 +94,7 @@ public sealed class RedirectedPromptTests
         }
 
         (await replicas.RunAsync("network", "create", "ops", "--owner", "1", "--enterprise")).Succeeded();
-        (await replicas.RunAsync("member", "join", "1", "2")).Succeeded();
+        (await replicas.RunAsync("member", "set", "1", "2", "member")).Succeeded();
     }
 
     private static async Task<Dictionary<string, string>> PrepareFilesAsync(ProcessCluster replicas)

@@ -110,7 +110,7 @@ public sealed class SecretUnderLoadTests(ITestOutputHelper output) : IAsyncLifet
         var (guest, count) = (await SecretTests.RegisterAsync(client), 0);
         do
         {
-            var key = await OkAsync(client.CreateJoinKeyAsync(network, new(), CancellationToken.None));
+            var key = await OkAsync(client.CreateJoinKeyAsync(network, new() { Uses = 2 }, CancellationToken.None));
             await OkAsync(client.JoinWithKeyAsync(guest, key.Key, CancellationToken.None));
             await OkAsync(client.RevokeJoinKeyAsync(network, key.KeyId, CancellationToken.None));
             await OkAsync(client.LeaveNetworkAsync(guest, network, CancellationToken.None));

@@ -76,7 +76,7 @@ public sealed class NumberTests
         var joinKey = await cluster.Client.CreateJoinKeyAsync(network, new() { Enrols = true, Uses = NewJoinKey.Unlimited });
         await using var service = await SignedService.StartAsync(services => services.UseMembershipTestReplica(cluster.Followers[0]), web =>
         {
-            web.UseForwardedHeaders(new() { ForwardedHeaders = ForwardedHeaders.XForwardedFor });
+            web.UseForwardedHeaders(new() { ForwardedHeaders = ForwardedHeaders.XForwardedFor | ForwardedHeaders.XForwardedProto });
             web.MapMembershipEnrolment("/enrol", AnswerAsync);
         });
         using var http = new HttpClient { BaseAddress = service.Address };
@@ -97,6 +97,7 @@ public sealed class NumberTests
             var enrolment = Enrolment.Create(keys[machine], joinKey.Require().Key, cluster.Topology.ClusterId, cluster.Time.GetUtcNow());
             using var request = new HttpRequestMessage(HttpMethod.Post, "/enrol") { Content = JsonContent.Create(enrolment) };
             request.Headers.Add("X-Forwarded-For", $"10.0.{machine / 250}.{machine % 250}");
+            request.Headers.Add("X-Forwarded-Proto", "https");
             using var answer = await http.SendAsync(request);
 
             // A slow machine sheds a part of the burst.

@@ -167,7 +167,7 @@ public sealed class ProxyTests
     {
         await using var cluster = await MembershipTestCluster.StartAsync(1);
         var (node, peer) = (await cluster.AddNodeAsync(), await cluster.AddNodeAsync());
-        var network = (await cluster.Client.CreateNetworkAsync(new() { Creator = node, Name = "ops" })).Require().Network;
+        var network = (await cluster.Client.CreateNetworkAsync(new() { Creator = node, Name = "ops", JoinRule = JoinRule.Open })).Require().Network;
         await using var hosts = new ProxiedHosts();
         await hosts.StartAsync(proxy, cluster);
         using var signed = hosts.Connect(node.Key);
