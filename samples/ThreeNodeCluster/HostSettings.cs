@@ -5,7 +5,7 @@ internal sealed class HostSettings(string folder, IReadOnlyDictionary<string, Re
 {
     public const string ClusterId = "three-node-cluster";
 
-    // The settings that RegistryOptions.BePilotCompatible makes in code.
+    // An open directory, and the defaults of RegistryOptions.BePilotCompatible.
     private static readonly string[] PilotCompatibility =
     [
         "--Registry:DirectoryAccess=Open",

@@ -77,6 +77,7 @@ public sealed class Fleet : IAsyncLifetime
 
     private async Task AdmitAsync(NewJoinKey options, IEnumerable<string> names)
     {
+        options.Uses ??= NewJoinKey.Unlimited;
         var key = (await Client.CreateJoinKeyAsync(Network, options)).Require().Key;
         var transaction = new Transaction();
         var nodes = names.ToDictionary(name => name, name => transaction.RegisterNode(NewKey(), name));

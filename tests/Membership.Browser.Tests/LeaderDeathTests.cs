@@ -11,6 +11,18 @@ public sealed class LeaderDeathTests(RunningProcesses cluster, PageBrowser brows
 {
     private const string Name = "gateways-west";
 
+    // Records each state of the page, including those that are too short for an expectation to see.
+    private const string RecordStates = """
+        {
+            window.states = new Set();
+            const all = (selector, read) => [...document.querySelectorAll(selector)].map(read).join(', ');
+            const text = selector => all(selector, element => element.textContent);
+            const roles = () => all('#replicas > li', card => `${card.dataset.key} ${card.dataset.role}`);
+            const record = () => states.add([text('#link'), text('#verdict'), text('#tolerance'), roles(), text('[data-figure=health]')].join(' | '));
+            new MutationObserver(record).observe(document, { subtree: true, childList: true, characterData: true, attributes: true });
+        }
+        """;
+
     [BrowserFact]
     public async Task Shows_a_leader_failure_and_recovery()
     {
@@ -81,6 +93,50 @@ public sealed class LeaderDeathTests(RunningProcesses cluster, PageBrowser brows
         cluster.Start("b");
         cluster.Start("c");
         await Expect(page["#verdict[data-state=good]"]).ToHaveTextAsync("Serving, survives 1 failure");
+    }
+
+    [BrowserFact]
+    public async Task A_page_opened_after_the_loss_of_the_majority_never_shows_the_old_health()
+    {
+        await cluster.Replicas.AgreeAsync();
+        await using var page = await browser.OpenAsync(cluster.PageOf("a"));
+        await Expect(page["#verdict"]).ToHaveTextAsync("Serving, survives 1 failure");
+        await page.Page.GotoAsync("about:blank");
+        await cluster.Replicas.KillAsync("b", "c");
+
+        // A status counts as current for two seconds.
+        await Task.Delay(TimeSpan.FromSeconds(3));
+        await page.Page.AddInitScriptAsync(RecordStates);
+        await page.Page.GotoAsync($"{cluster.PageOf("a")}");
+        await Expect(page["#verdict"]).ToContainTextAsync("Not serving");
+        await Expect(page["#link"]).ToContainTextAsync("may be stale");
+        var states = await page.Page.EvaluateAsync<string[]>("[...states]");
+        cluster.Start("b");
+        cluster.Start("c");
+
+        Assert.Contains(states, state => state.Contains("Not serving", StringComparison.Ordinal));
+        Assert.All(states, state => Assert.DoesNotMatch("Live|Serving|3 of 3|[bc] (leader|follower)", state));
+        await Expect(page["#verdict"]).ToHaveTextAsync("Serving, survives 1 failure");
+    }
+
+    [BrowserFact]
+    public async Task All_health_becomes_unknown_as_soon_as_the_serving_replica_is_unreachable()
+    {
+        await cluster.Replicas.AgreeAsync();
+        await using var page = await browser.OpenAsync(cluster.PageOf("b"));
+        await Expect(page["#verdict"]).ToHaveTextAsync("Serving, survives 1 failure");
+        await page.Page.EvaluateAsync(RecordStates);
+        await cluster.Replicas.KillAsync("b");
+        await Expect(page["#link"]).ToContainTextAsync("unreachable");
+        await Expect(page["#charts b"]).ToHaveTextAsync(["–", "–", "–"]);
+        await page.KeepScreenshotAsync("page-without-its-replica.png");
+        await page.AssertAccessibleAsync();
+        var states = await page.Page.EvaluateAsync<string[]>("[...states].filter(state => state.startsWith('This replica is unreachable'))");
+        cluster.Start("b");
+
+        Assert.EndsWith("| State unknown |  | a unknown, b unknown, c unknown | –, –, –", Assert.Single(states), StringComparison.Ordinal);
+        await Expect(page["#verdict"]).ToHaveTextAsync("Serving, survives 1 failure");
+        await Expect(page["[data-figure=health]"]).ToHaveTextAsync(["Healthy", "Healthy", "Healthy"]);
     }
 
     private async Task<NetworkId> PrepareAsync()

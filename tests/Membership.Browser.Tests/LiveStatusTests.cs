@@ -88,7 +88,7 @@ public sealed class LiveStatusTests(PageBrowser browser) : IAsyncLifetime
 
     private async Task StartAsync(string cluster, params string[] more)
     {
-        Replicas.Start("a", cluster, Replicas.Ids, ["--page", $"{_port}", .. more]);
+        Replicas.Start("a", cluster, Replicas.Ids, ["--page", $"{_port}", "--page-demands-token=false", .. more]);
         await Replicas.AgreeAsync();
         await Replicas.LoggedAsync("a", "The dashboard is at");
     }

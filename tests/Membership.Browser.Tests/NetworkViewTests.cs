@@ -137,13 +137,39 @@ public sealed class NetworkViewTests(Fleet fleet, PageBrowser browser) : IClassF
         await Expect(page.Rows.Last.Locator("td")).ToContainTextAsync([$"Node #{fleet.Nodes["runner-001"].Value}", "Deregistered"]);
         await page["#panel input"].FillAsync("runner-002");
         await Expect(page.Rows).ToHaveCountAsync(1);
-        await page.Rows.Locator("a").ClickAsync();
+        await page.Column("name").Locator("a").ClickAsync();
         await Expect(page["#node-list td"]).ToContainTextAsync(["production", "kicked"]);
 
         await page.OpenNetworkAsync(NetworkId.Backbone);
         await page["#panel input"].FillAsync("runner-002");
         await Expect(page.Column("name").Locator("a")).ToHaveTextAsync(["runner-002"]);
         Assert.Empty(page.Faults);
+    }
+
+    [BrowserFact]
+    public async Task The_header_stays_in_view_and_covers_no_heading()
+    {
+        foreach (var width in new[] { 1280, 390 })
+        {
+            await using var page = await browser.OpenAsync(fleet.UrlOf("members"), new() { ViewportSize = new() { Width = width, Height = 800 } });
+            await page.Rows.Nth(60).ScrollIntoViewIfNeededAsync();
+            await Expect(page["#network-title"]).Not.ToBeInViewportAsync();
+            await AssertHeaderAboveAsync(page, width > 800 ? page["#panel th"].First : page.Rows.Nth(60));
+            await page.KeepScreenshotAsync($"network-{width}-scrolled.png");
+            foreach (var section in new[] { "nodes", "audit" })
+            {
+                await page[$"header a[href='#{section}']"].ClickAsync();
+                await AssertHeaderAboveAsync(page, page[$"#{section}-title"]);
+            }
+        }
+
+        static async Task AssertHeaderAboveAsync(OpenedPage page, ILocator content)
+        {
+            foreach (var shown in new[] { page["#verdict"], page["#link"], content }) await Expect(shown).ToBeInViewportAsync(new() { Ratio = 0.99f });
+            var header = (await page["header"].BoundingBoxAsync())!;
+            Assert.Equal(0, header.Y);
+            Assert.InRange((await content.BoundingBoxAsync())!.Y, header.Height - 1, 800);
+        }
     }
 
     [BrowserFact]

@@ -42,7 +42,7 @@ public sealed class PageBrowser : IAsyncLifetime
         var context = await _browser!.NewContextAsync(options ?? new() { ViewportSize = new() { Width = 1100, Height = 900 } });
         var opened = new OpenedPage(context, await context.NewPageAsync());
         opened.Page.SetDefaultTimeout(PatienceMs);
-        await opened.Page.GotoAsync(address.ToString());
+        await opened.Page.GotoAsync(address.OriginalString);
         await Assertions.Expect(opened.Page.Locator("#link")).ToHaveTextAsync("Live");
         return opened;
     }
@@ -111,6 +111,26 @@ internal sealed class OpenedPage : IAsyncDisposable
         await this[$"#tabs [data-key={id}]"].ClickAsync();
         await Assertions.Expect(this[$"#tabs [data-key={id}]"]).ToHaveAttributeAsync("aria-current", "page");
     }
+
+    public async Task FindNodeAsync(string wanted)
+    {
+        await this["input[name=wanted]"].FillAsync(wanted);
+        await this["#node-search button"].ClickAsync();
+    }
+
+    /// <summary>Submits the audit form with these filters and no others.</summary>
+    public async Task SearchAuditAsync(params (string Field, string Value)[] filters)
+    {
+        foreach (var field in new[] { "network", "node", "revision", "action", "actor", "since", "until" })
+        {
+            var value = filters.FirstOrDefault(filter => filter.Field == field).Value ?? "";
+            await this[$"#audit-search input[name={field}]"].FillAsync(value);
+        }
+
+        await this["#audit-search button"].ClickAsync();
+    }
+
+    public Task KeepScreenshotAsync(string name) => Page.ScreenshotAsync(new() { Path = PageBrowser.Kept(name), Animations = ScreenshotAnimations.Disabled });
 
     public async Task AssertAccessibleAsync()
     {

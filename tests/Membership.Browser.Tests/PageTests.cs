@@ -112,18 +112,18 @@ public sealed class PageTests(RunningCluster cluster, PageBrowser browser) : ICl
         var node = await cluster.JoinAsync(network);
         await using var page = await browser.OpenAsync(cluster.PageOf("b"));
         var records = page["#audit-list > li"];
-        await SearchAsync(page, ("network", $"{network.Value}"));
+        await page.SearchAuditAsync(("network", $"{network.Value}"));
         await Expect(records).ToHaveCountAsync(2);
         await Expect(records.First).ToContainTextAsync("network.joined by admin:");
-        await SearchAsync(page, ("network", $"{network.Value}"), ("node", $"{owner.Id.Value}"));
+        await page.SearchAuditAsync(("network", $"{network.Value}"), ("node", $"{owner.Id.Value}"));
         await Expect(records).ToContainTextAsync(["network.created"]);
-        await SearchAsync(page, ("node", $"{node.Id.Value}"), ("action", "node.registered"));
+        await page.SearchAuditAsync(("node", $"{node.Id.Value}"), ("action", "node.registered"));
         await Expect(records).ToHaveCountAsync(1);
-        await SearchAsync(page, ("network", $"{network.Value}"), ("actor", $"node:{owner.Id.Value}"));
+        await page.SearchAuditAsync(("network", $"{network.Value}"), ("actor", $"node:{owner.Id.Value}"));
         await Expect(page["#audit-result"]).ToHaveTextAsync("0 records.");
-        await SearchAsync(page, ("network", $"{network.Value}"), ("until", "2020-01-01T00:00"));
+        await page.SearchAuditAsync(("network", $"{network.Value}"), ("until", "2020-01-01T00:00"));
         await Expect(page["#audit-result"]).ToHaveTextAsync("0 records.");
-        await SearchAsync(page, ("network", $"{network.Value}"), ("since", "2020-01-01T00:00"));
+        await page.SearchAuditAsync(("network", $"{network.Value}"), ("since", "2020-01-01T00:00"));
         await Expect(page["#audit-result"]).ToHaveTextAsync("2 records.");
         Assert.Empty(page.Faults);
     }
@@ -141,9 +141,9 @@ public sealed class PageTests(RunningCluster cluster, PageBrowser browser) : ICl
         await Expect(page["#event-list"]).ToContainTextAsync($"network_id {network.Value} ({name})");
         foreach (var wanted in new[] { $"{node.Id.Value}", Markup.ToUpperInvariant(), $" {(await cluster.Client.GetNodeAsync(node.Id)).Require().PublicKey}" })
         {
-            await FindAsync("nobody");
+            await page.FindNodeAsync("nobody");
             await Expect(page["#node-result"]).ToContainTextAsync("No node has this id");
-            await FindAsync(wanted);
+            await page.FindNodeAsync(wanted);
             await Expect(page["#node-list h3"]).ToHaveTextAsync($"{Markup} #{node.Id.Value}");
             await Expect(page["#node-list tbody tr"]).ToContainTextAsync([$"{name} #{network.Value}member", $"#{closed.Value}#{inviter.Id.Value}29 d"]);
         }
@@ -154,12 +154,6 @@ public sealed class PageTests(RunningCluster cluster, PageBrowser browser) : ICl
         Assert.Equal(0, await page["main img, main script"].CountAsync());
         await page.AssertAccessibleAsync();
         Assert.Empty(page.Faults);
-
-        async Task FindAsync(string wanted)
-        {
-            await page["input[name=wanted]"].FillAsync(wanted);
-            await page["#node-search button"].ClickAsync();
-        }
     }
 
     [BrowserFact]
@@ -229,16 +223,5 @@ public sealed class PageTests(RunningCluster cluster, PageBrowser browser) : ICl
                 await page.AssertAccessibleAsync();
             }
         }
-    }
-
-    private static async Task SearchAsync(OpenedPage page, params (string Field, string Value)[] words)
-    {
-        foreach (var field in new[] { "network", "node", "action", "actor", "since", "until" })
-        {
-            var value = words.FirstOrDefault(word => word.Field == field).Value ?? "";
-            await page[$"#audit-search input[name={field}]"].FillAsync(value);
-        }
-
-        await page["#audit-search button"].ClickAsync();
     }
 }

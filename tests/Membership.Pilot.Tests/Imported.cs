@@ -19,9 +19,12 @@ internal sealed class Imported : IDisposable
     private MembershipState _state;
     private ulong _requests;
 
-    private Imported(byte[] file, bool ignoreChecksum, Dictionary<NetworkId, NodeId> owners, Dictionary<NodeId, PublicKey> keys)
+    private Imported(byte[] file, bool ignoreChecksum, Dictionary<NetworkId, NodeId> owners, Dictionary<NodeId, PublicKey> keys, bool acceptWiderAccess = false)
     {
-        var options = new PilotImportOptions { Secret = _secret, IgnoreChecksum = ignoreChecksum, Owners = owners, Keys = keys, Clock = new StoppedClock() };
+        var options = new PilotImportOptions
+        {
+            Secret = _secret, IgnoreChecksum = ignoreChecksum, AcceptWiderAccess = acceptWiderAccess, Owners = owners, Keys = keys, Clock = new StoppedClock(),
+        };
         var imported = PilotImport.Read(new MemoryStream(file), options);
         Assert.All(imported.Notes, note => Assert.DoesNotContain(Secret, note.Text, StringComparison.Ordinal));
         Assert.All(imported.Notes, note => Assert.InRange(note.Count, 1, long.MaxValue));
@@ -57,6 +60,10 @@ internal sealed class Imported : IDisposable
 
     public static Imported Of(OldState file, Dictionary<NodeId, PublicKey> keys) => new(file.ToBytes(), false, [], keys);
 
+    public static Imported WithWiderAccess(OldState file) => WithWiderAccess(file.ToBytes());
+
+    public static Imported WithWiderAccess(byte[] file) => new(file, false, [], [], acceptWiderAccess: true);
+
     public static DateTimeOffset Date(string text) => DateTimeOffset.Parse(text, CultureInfo.InvariantCulture);
 
     public static long Ms(string date) => Date(date).ToUnixTimeMilliseconds();
@@ -81,11 +88,11 @@ internal sealed class Imported : IDisposable
     }
 
     /// <summary>Applies a request of an admin, or of another actor, to the imported state.</summary>
-    public Outcome Apply(Mutation mutation, Actor? actor = null)
+    public Outcome Apply(Mutation mutation, Actor? actor = null, DateTimeOffset? at = null)
     {
         var entry = new ArrayBufferWriter<byte>();
         var proposal = new Proposal(new(1, ++_requests), new(0, _requests), actor ?? Actor.Admin(), mutation);
-        EntryFormat.Write(entry, Now.ToUnixTimeMilliseconds(), [proposal.Encode()]);
+        EntryFormat.Write(entry, (at ?? Now).ToUnixTimeMilliseconds(), [proposal.Encode()]);
         var done = StateMachine.Apply(_state, _state.AppliedIndex + 1, _state.AppliedTerm, new(entry.WrittenMemory));
         _state = done.State;
         return Assert.Single(done.Outcomes);

@@ -31,7 +31,8 @@ block 1 | grep '^dotnet tool install' | sed "s#artifacts/packages#$1#" | bash -e
 start
 block 2 | bash -e | tee listed
 grep -q 'member' listed
-curl --fail --silent --output /dev/null http://127.0.0.1:8080/
+curl --fail --silent --output /dev/null "$(sed -n 's/^Sign in to the dashboard: //p' log)"
+[ "$(curl --silent --output /dev/null --write-out '%{http_code}' http://127.0.0.1:8080/)" = 401 ]
 curl --fail --silent -H "Authorization: Bearer $(cat "$MEMBERSHIP_TOKEN_FILE")" -X POST http://127.0.0.1:8081/v1/list_networks | grep -q '"ops"'
 
 # The second start finds the data, the secret and the token.

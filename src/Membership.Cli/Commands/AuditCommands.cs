@@ -47,9 +47,7 @@ internal static class AuditCommands
             foreach (var time in AuditOptions.DescribeTimes(context)) context.Terminal.WriteError($"note: {time}");
         }
 
-        await WarnOfTruncationAsync(context, registry);
-        var records = registry.Client.EnumerateAuditAsync(AuditOptions.FilterOf(context), registry.ReadOptions, context.Cancel)
-            .Where(record => AuditOptions.Selects(context, record));
+        var records = ReadAsync(context, registry).Where(record => AuditOptions.Selects(context, record));
         if (context.Get(To) is { } file)
         {
             await ExportAsync(context, registry, records, file);
@@ -64,11 +62,27 @@ internal static class AuditCommands
         }
     }
 
-    private static async Task WarnOfTruncationAsync(CommandContext context, RegistryConnection registry)
+    // The check follows the first read, so that it also covers records that are dropped in between.
+    private static async IAsyncEnumerable<AuditEntry> ReadAsync(CommandContext context, RegistryConnection registry)
+    {
+        var all = registry.Client.EnumerateAuditAsync(AuditOptions.FilterOf(context), registry.ReadOptions, context.Cancel);
+        await using var records = all.GetAsyncEnumerator(context.Cancel);
+        var hasMore = await records.MoveNextAsync();
+        await CheckTruncationAsync(context, registry);
+        for (; hasMore; hasMore = await records.MoveNextAsync()) yield return records.Current;
+    }
+
+    private static async Task CheckTruncationAsync(CommandContext context, RegistryConnection registry)
     {
         var first = await registry.Client.GetAuditAsync(filter: null, new() { Limit = 1, Consistency = registry.ReadOptions.Consistency }, context.Cancel);
-        if (first.Require() is { IsTruncated: true, Records: [var oldest] } page && AuditOptions.BeginsUpTo(context, oldest))
-            context.Terminal.WriteError($"warning: the audit trail is truncated, it is complete from revision {page.OldestRevision} on");
+        if (first.Require() is not { IsTruncated: true, Records: [var oldest] } page || !AuditOptions.BeginsUpTo(context, oldest)) return;
+        if (AuditOptions.HasStartTime(context))
+        {
+            var problem = $"the audit trail is complete only after {Timestamp.OfMilliseconds(oldest.Time)}";
+            throw new ToolException(ExitCode.Refused, Code.AuditTruncated.ToName(), $"{problem}, set a later --since, or omit it to get what is retained");
+        }
+
+        context.Terminal.WriteError($"warning: the audit trail is truncated, it is complete from revision {page.OldestRevision} on");
     }
 
     private static async Task ExportAsync(CommandContext context, RegistryConnection registry, IAsyncEnumerable<AuditEntry> records, string path)

@@ -48,6 +48,8 @@ internal static class AuditOptions
     /// <summary>Returns true when the options could select records before this one. The replicas check a first revision themselves.</summary>
     public static bool BeginsUpTo(CommandContext context, AuditEntry record) => context.Get(From) is null && !(context.Get(Since)?.ToUnixTimeMilliseconds() > record.Time);
 
+    public static bool HasStartTime(CommandContext context) => context.Has(Since);
+
     private static Option<string> Text(string name, string description, string form) => new(name) { Description = description, HelpName = form };
 
     private static Option<DateTimeOffset?> Time(string name, string description) => new(name)

@@ -15,9 +15,6 @@ namespace Membership.Cli.Commands;
 /// <summary><c>membership import</c></summary>
 internal static class ImportCommand
 {
-    // A restore gives the cluster its own id, and asks for a confirmation if the backup has the same one. So users must not choose this id by chance.
-    private const string FormerCluster = "imported-from-pilot";
-
     private static readonly string[] Columns = ["code", "network_id", "node_id", "count", "text"];
 
     private static readonly Argument<string> StateFile = new("STATE")
@@ -43,6 +40,11 @@ internal static class ImportCommand
         Description = "accept a state file that has been edited",
     };
 
+    private static readonly Option<bool> AcceptWiderAccess = new("--accept-wider-access")
+    {
+        Description = "import even if a restriction cannot be carried over; --dry-run lists each one",
+    };
+
     private static readonly Option<IReadOnlyDictionary<NetworkId, NodeId>?> Owners = new("--owner")
     {
         Description = "assign an owner to a network that has no members; can be repeated",
@@ -63,7 +65,7 @@ internal static class ImportCommand
 
     public static ToolCommand Create() => new(
         "import", "Converts a Pilot registry's state file into a backup for 'snapshot restore' (offline). Reports changed and skipped records.",
-        [StateFile, SecretFile, Out, Owners, Keys, IgnoreChecksum, DryRun, CommonOptions.Yes],
+        [StateFile, SecretFile, Out, Owners, Keys, IgnoreChecksum, AcceptWiderAccess, DryRun, CommonOptions.Yes],
         context => context.Get(DryRun) ? PreviewAsync(context) : ImportAsync(context));
 
     private static Task PreviewAsync(CommandContext context)
@@ -126,6 +128,7 @@ internal static class ImportCommand
                 {
                     Secret = secret,
                     IgnoreChecksum = context.Get(IgnoreChecksum),
+                    AcceptWiderAccess = context.Get(AcceptWiderAccess) || context.Get(DryRun),
                     Owners = context.Get(Owners) ?? new Dictionary<NetworkId, NodeId>(),
                     Keys = context.Get(Keys) ?? new Dictionary<NodeId, PublicKey>(),
                 },
@@ -157,7 +160,7 @@ internal static class ImportCommand
     // Reads the backup again, so that the file appears only if a replica can load it.
     private static Backup Write(PilotImportResult imported, OutputFile file)
     {
-        SnapshotWriter.Write(imported.State.WithClusterId(FormerCluster), file.Content);
+        SnapshotWriter.Write(imported.State, file.Content);
         file.Content.Position = 0;
         return Backup.Read(file.Content, file.Path);
     }
@@ -176,7 +179,7 @@ internal static class ImportCommand
     {
         PilotImportCodes.NetworkEmpty => $" Set '--owner {note.Network}=NODE'.",
         PilotImportCodes.NodeKeyAmbiguous => $" Set '--key {note.Node}=KEY'.",
-        _ => "",
+        _ => note.WidensAccess ? " Correct the file, or set '--accept-wider-access'." : "",
     };
 
     private static IReadOnlyList<string> NextSteps(CommandContext context, string backup) =>
@@ -196,9 +199,10 @@ internal static class ImportCommand
             PilotStateProblem.TooLarge => ("state_too_large", "remove unused nodes or networks in the old registry, or use more memory"),
             PilotStateProblem.OwnerInvalid => ("wrong_argument", "correct --owner"),
             PilotStateProblem.KeyInvalid => ("wrong_argument", "correct --key"),
+            PilotStateProblem.WiderAccess => ("wrong_argument", "list them with --dry-run, then correct the old registry or set --accept-wider-access"),
             _ => ("state_damaged", "use another copy, such as one in the folder backups of the old registry"),
         };
-        var isArgument = e.Problem is PilotStateProblem.OwnerInvalid or PilotStateProblem.KeyInvalid;
+        var isArgument = e.Problem is PilotStateProblem.OwnerInvalid or PilotStateProblem.KeyInvalid or PilotStateProblem.WiderAccess;
         var source = path == OutputPath.Standard ? "standard input" : path;
         return new(isArgument ? ExitCode.WrongArgument : ExitCode.Corrupt, code, $"{source}: {e.Message.TrimEnd('.')}, {advice}");
     }

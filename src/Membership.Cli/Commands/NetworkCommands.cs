@@ -47,12 +47,12 @@ internal static class NetworkCommands
 
     private static readonly Option<IReadOnlyList<uint>?> AllowedPorts = new("--allowed-ports")
     {
-        Description = "up to 100 comma-separated ports from 1 to 65535; \"\" for none",
+        Description = "up to 100 comma-separated ports from 1 to 65535, or all",
         HelpName = "LIST",
-        CustomParser = Parsing.Of<IReadOnlyList<uint>?>(ParsePorts, "a list of ports such as 80,443"),
+        CustomParser = Parsing.Of<IReadOnlyList<uint>?>(ParsePorts, "a list of ports such as 80,443, or all"),
     };
 
-    private static readonly Option<string> Description = new("--description") { Description = "up to 256 bytes of text", HelpName = "TEXT" };
+    private static readonly Option<string> Description = new("--description") { Description = "up to 256 bytes of text; \"\" for none", HelpName = "TEXT" };
     private static readonly Option<string> NewExprPolicy = new("--set") { Description = "a JSON object with version 1 and rules", HelpName = "FILE" };
     private static readonly Option<bool> ClearExprPolicy = new("--clear") { Description = "remove the policy" };
     private static readonly Option<bool> ClearAdminToken = new("--clear") { Description = "remove the token" };
@@ -232,8 +232,9 @@ internal static class NetworkCommands
 
     private static List<uint>? ParsePorts(string list)
     {
+        if (list == "all") return [];
         var words = list.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         var ports = words.Select(Parsing.Number<uint>).OfType<uint>().ToList();
-        return ports.Count == words.Length ? ports : null;
+        return ports.Count > 0 && ports.Count == words.Length ? ports : null;
     }
 }

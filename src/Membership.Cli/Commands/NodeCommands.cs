@@ -20,15 +20,24 @@ internal static class NodeCommands
     private static readonly Option<PublicKey?> KeyFilter = Arguments.PublicKey("only the node that has or had this public key");
     private static readonly Option<bool> IgnoreCase = new("--ignore-case") { Description = "ignore the case of ASCII letters in --external-id" };
 
+    private static readonly Option<bool> Overdue = new("--overdue")
+    {
+        Description = "only nodes that have not renewed for half their lease, the next to expire first",
+    };
+
     private static readonly Option<string> ExternalIdFilter = new("--external-id")
     {
         Description = "only nodes with this external id",
         HelpName = "ID",
-        CustomParser = Parsing.Of<string>(word => word.Length > 0 ? word : null, "an external id"),
     };
 
     private static readonly Option<PublicKey?> PublicKey = Arguments.PublicKey("the node's public key, 32 bytes in base64 (default: derived from --key)");
-    private static readonly Option<string> FirstExternalId = new("--external-id") { Description = "up to 256 bytes; registry admins only", HelpName = "ID" };
+    private static readonly Option<string> FirstExternalId = new("--external-id")
+    {
+        Description = "up to 256 bytes; \"\" for none. Registry admins only",
+        HelpName = "ID",
+    };
+
     private static readonly Option<string> NewKey = new("--new-key") { Description = "the new private key (PEM)", HelpName = "FILE", Required = true };
 
     private static readonly Option<bool> AllowReturn = new("--allow-return")
@@ -67,7 +76,7 @@ internal static class NodeCommands
 
         new RegistryCommand(
             "node list", "Lists nodes with their keys and external ids. Registry admins only.",
-            [KeyFilter, ExternalIdFilter, IgnoreCase, ConnectionOptions.Consistency],
+            [KeyFilter, ExternalIdFilter, IgnoreCase, Overdue, ConnectionOptions.Consistency],
             (context, registry) =>
             {
                 var selection = NodeSelection.All with
@@ -75,8 +84,10 @@ internal static class NodeCommands
                     PublicKey = context.Get(KeyFilter),
                     ExternalId = context.Get(ExternalIdFilter),
                     Exact = !context.Get(IgnoreCase),
+                    LeaseOverdue = context.Get(Overdue),
                 };
-                var nodes = registry.Client.EnumerateNodesAsync(selection, registry.ReadOptions, context.Cancel).Select(node => new Fields
+                var found = registry.Client.EnumerateNodesAsync(selection, registry.ReadOptions, context.Cancel);
+                var nodes = (selection.LeaseOverdue ? found.OrderBy(node => node.ExpiresAt) : found).Select(node => new Fields
                 {
                     { "node_id", node.Address.Node },
                     { "address", node.Address },
@@ -88,6 +99,7 @@ internal static class NodeCommands
                     { "suspended", node.IsSuspended },
                     { "renewed_at", Timestamp.OfEnd(node.RenewedAt) },
                 });
+                if (selection.LeaseOverdue) return context.ShowAsync(new("nodes", ["node_id", "expires_at", "renewed_at", "external_id"], nodes));
                 string[] columns = ["node_id", "address", "task_exec", "registered_at", "public_key", "external_id"];
 
                 // A script may rely on the external id being last.

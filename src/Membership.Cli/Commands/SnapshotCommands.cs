@@ -136,12 +136,8 @@ internal static class SnapshotCommands
         };
         var backup = await ReadAsync(context);
         OfflineCommand.WarnOfInvariants(context, backup.State.BrokenAtLoad);
-        if (backup.Header.ClusterId == cluster.ClusterId)
-        {
-            context.Confirm(
-                $"the backup is from cluster {cluster.ClusterId} itself, which is correct only for the other initial replicas of a recovered cluster "
-                + "that have never run");
-        }
+        if (backup.Header.ClusterId == RestoreOptions.SeedIdOf(cluster.ClusterId))
+            context.Confirm($"this seed file is only for the first start of the recovered cluster {cluster.ClusterId}, and is not a backup of it");
 
         try
         {

@@ -25,7 +25,7 @@ internal static class TransactionCommand
     private static async Task RunAsync(CommandContext context, RegistryConnection registry)
     {
         var file = new JsonFile(context.Get(File));
-        var fields = Read(file, context.Terminal);
+        var fields = Read(file);
         var input = new TransactionInput([], []) { StepsJson = fields[FieldNames.Steps].Raw, ConditionsJson = fields[FieldNames.Conditions] is { IsAbsent: false } some ? some.Raw : default };
         try
         {
@@ -43,7 +43,7 @@ internal static class TransactionCommand
     }
 
     // The parser of the replicas checks the file, so that a mistake is reported with its line before anything is sent.
-    private static JsonObject Read(JsonFile file, Terminal terminal)
+    private static JsonObject Read(JsonFile file)
     {
         var fields = file.ObjectOf(file.Root, keys: null, Example);
         var keys = Enumerable.Range(0, fields.Count).Select(place => Encoding.UTF8.GetString(fields.KeyAt(place)));
@@ -52,11 +52,7 @@ internal static class TransactionCommand
         if (fields[FieldNames.Steps].IsAbsent) throw file.Wrong(file.Root, $"the steps are missing, as in {Example}");
 
         byte[] request = [.. "{\"type\":\"run_transaction\","u8, .. file.Root.Raw.Span[1..]];
-        if (new RequestParser().Strict.TryParse(request, out var parsed, out var fault))
-        {
-            if (parsed.IgnoredFields is { } ignored) terminal.WriteError($"warning: these unknown fields have no effect: {string.Join(", ", ignored)}");
-            return fields;
-        }
+        if (new RequestParser().Strict.TryParse(request, out _, out var fault)) return fields;
 
         var problem = fault.Code == Code.UnknownCommand ? "type must name a change, such as join_network"
             : fault.Field is null ? fault.Code.ToText()

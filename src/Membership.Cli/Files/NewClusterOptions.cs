@@ -68,7 +68,7 @@ internal static class NewClusterOptions
     {
         try
         {
-            return ClusterSecret.Load(file);
+            return ClusterSecret.Read(file);
         }
         catch (InvalidDataException e)
         {

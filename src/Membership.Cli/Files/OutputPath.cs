@@ -1,4 +1,5 @@
 using Membership.Cli.Infrastructure;
+using Membership.Protocol.Tokens;
 using Membership.Replication.Storage;
 using Microsoft.Win32.SafeHandles;
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using Membership.Cli.Errors;
 using Membership.Cli.Output;
 
@@ -57,6 +58,18 @@ internal sealed class CommandContext(ParseResult parsed, Terminal terminal, Sett
 
     /// <summary>True when the argument is on the command line.</summary>
     public bool Has(Argument argument) => parsed.GetResult(argument) is { Tokens.Count: > 0 };
+
+    /// <summary>Rejects an option with a blank value, which is often a variable that a script has not set, unless its help gives that a meaning.</summary>
+    /// <exception cref="ToolException">An option is blank.</exception>
+    public void RejectEmptyOptions()
+    {
+        foreach (var given in parsed.CommandResult.Children.OfType<OptionResult>())
+        {
+            var hasMeaning = given.Option.Description?.Contains("\"\" for none", StringComparison.Ordinal) is true;
+            if (hasMeaning || !given.Tokens.Any(token => string.IsNullOrWhiteSpace(token.Value))) continue;
+            throw ToolException.WrongArgument($"{given.Option.Name} is empty, give it a value or leave it out");
+        }
+    }
 
     /// <summary>Warns of each of these options that is on the command line, because this run does not use it.</summary>
     /// <param name="circumstance">The words after "has no effect".</param>

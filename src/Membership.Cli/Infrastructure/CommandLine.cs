@@ -50,6 +50,7 @@ internal sealed class CommandLine(IEnumerable<ToolCommand> commands)
     {
         try
         {
+            context.RejectEmptyOptions();
             await command.RunAsync(context);
             return ExitCode.Ok;
         }

@@ -44,12 +44,11 @@ internal sealed class JsonFile
     /// <param name="value">The value.</param>
     /// <param name="keys">The known keys; null when any key is allowed.</param>
     /// <param name="example">An example of the object, for the error.</param>
-    /// <exception cref="ToolException">The value is not an object, or has a key that must not be ignored.</exception>
+    /// <exception cref="ToolException">The value is not an object, or has an unknown key.</exception>
     public JsonObject ObjectOf(JsonValue value, KnownKeys? keys, string example)
     {
         if (!JsonObject.TryParse(value.Raw, out var fields)) throw Wrong(value, $"this must be an object such as {example}");
-        List<string>? ignored = null;
-        return keys?.Check(fields, ref ignored) is { } problem ? throw Wrong(fields, problem) : fields;
+        return keys?.Check(fields) is { } problem ? throw Wrong(fields, problem) : fields;
     }
 
     /// <summary>Returns the error for a field of an object.</summary>

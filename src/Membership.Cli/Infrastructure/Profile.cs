@@ -10,22 +10,24 @@ internal static class Profile
     private const string Variable = "MEMBERSHIP_PROFILE";
     private const string Node = "MEMBERSHIP_NODE";
 
+    private static readonly string[] OfCluster = ["MEMBERSHIP_ENDPOINTS", "MEMBERSHIP_CLUSTER"];
     private static readonly string[] Credentials = ["MEMBERSHIP_TOKEN", "MEMBERSHIP_TOKEN_FILE", "MEMBERSHIP_KEY"];
     private static readonly string[] Paths = ["MEMBERSHIP_TOKEN_FILE", "MEMBERSHIP_KEY", "MEMBERSHIP_TLS_AUTHORITY"];
 
     /// <summary>All settings that a profile can have.</summary>
-    public static IReadOnlyList<string> Names { get; } = ["MEMBERSHIP_ENDPOINTS", "MEMBERSHIP_CLUSTER", Node, "MEMBERSHIP_TLS_AUTHORITY", .. Credentials];
+    public static IReadOnlyList<string> Names { get; } = [.. OfCluster, Node, "MEMBERSHIP_TLS_AUTHORITY", .. Credentials];
 
     /// <summary>
     /// Applies the selected profile, if there is one. The profile in <c>--profile</c> has priority over the environment. The profile in
     /// <c>MEMBERSHIP_PROFILE</c> supplies only settings that the environment does not have.
     /// </summary>
-    /// <exception cref="ToolException">The profile does not exist, or it contains an unknown setting.</exception>
+    /// <exception cref="ToolException">The profile does not exist, contains an unknown setting, or conflicts with the environment.</exception>
     public static void Use(CommandContext context)
     {
         var option = context.Get(CommonOptions.Profile);
         if ((option ?? context.Settings.Variable(Variable)) is not { } name) return;
         var settings = Read(context.Settings.ProfilesFile, name);
+        if (option is null) RequireSameCluster(context.Settings, name, settings);
 
         // A request has only one credential. If the source with priority (the profile or the environment) has a credential, the tool ignores the credential
         // and the node of the other source.
@@ -36,6 +38,19 @@ internal static class Profile
         }
 
         context.Settings.Use(settings, overridesEnvironment: option is not null);
+    }
+
+    // Both come from the environment, so nothing shows which of them the user means.
+    private static void RequireSameCluster(Settings environment, string profile, Dictionary<string, string?> settings)
+    {
+        foreach (var name in OfCluster)
+        {
+            if (settings.GetValueOrDefault(name) is not { } own || environment.Variable(name) is not { } exported) continue;
+            if (ItemsOf(own).SetEquals(ItemsOf(exported))) continue;
+            throw ToolException.WrongArgument($"{name} is {exported} but the profile '{profile}' has {own}, unset {name} or {Variable}, or set --profile");
+        }
+
+        static HashSet<string> ItemsOf(string list) => [.. list.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)];
     }
 
     private static Dictionary<string, string?> Read(string file, string profile)

@@ -111,7 +111,12 @@ internal sealed class AccessPreview
         if (joining.Count > 0 && _change.Network is not null)
         {
             foreach (var removal in await _reads.RemovalsAsync(Id).ConfigureAwait(false) ?? []) removals[removal.PublicKey] = removal;
-            _warnings.AddRange(await Readmissions.ReadAsync(_reads, Id, joining, removals).ConfigureAwait(false));
+            foreach (var (node, last) in await Readmissions.ReadAsync(_reads, Id, joining, removals).ConfigureAwait(false))
+            {
+                if (last.Cause == RemovalCause.Suspended) continue;
+                _warnings.Add(new(node, last.HasRemoval ? $"is readmitted, which clears its removal ({last})" : $"is readmitted ({last})"));
+            }
+
             ClearedRemovals = joining.Count(node => removals.ContainsKey(node.PublicKey));
         }
 

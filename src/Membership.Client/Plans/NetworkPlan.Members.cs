@@ -12,7 +12,7 @@ internal sealed partial class NetworkPlan
 
     private readonly Dictionary<NodeId, MemberInfo> _held;
 
-    // The described members, without those that have expired or are gone.
+    // The described members, without those that have expired, were kicked or are gone.
     private readonly List<MemberDescription> _listed;
 
     // The expiries after the steps so far.
@@ -76,6 +76,7 @@ internal sealed partial class NetworkPlan
             if (_basis.HasExpired(member) && _held.ContainsKey(member.Node)) removed.Add(member.Node);
             else if (_basis.HasExpired(member)) Remark(SkipRemark(member.Expiry), member.Node);
             else if (_basis.IsGone(member)) Remark(SkipRemark(expiredAt: null), member.Node);
+            else if (IsBarred(member)) Remark(BarredRemark(member), member.Node);
         }
 
         var named = described.Select(member => member.Node).ToHashSet();
@@ -87,6 +88,11 @@ internal sealed partial class NetworkPlan
 
         return removed;
     }
+
+    private bool IsBarred(MemberDescription member) => _basis.Barred.ContainsKey((Id, member.Node));
+
+    private string BarredRemark(MemberDescription member) =>
+        $"stays out ({_basis.Barred[(Id, member.Node)]}): delete it from the file, or readmit it with 'membership member set {Id} {member.Node} member'";
 
     private string EndOf(MemberInfo member)
     {
@@ -133,7 +139,7 @@ internal sealed partial class NetworkPlan
         Guard(node);
         Note("loses access", node, AccessEffect.Loses);
         Removes(all => all.OfMember(node, leaves: true));
-        Add("members", (all, network) => all.LeaveNetwork(node, network), growth: -PlanLimits.BytesOf(_members[node].Tags));
+        Add("members", (all, network) => all.LeaveNetwork(node, network), growth: PlanLimits.KeylessRemovalBytes - PlanLimits.BytesOf(_members[node].Tags));
         Steps[^1] = Steps[^1] with { Node = node };
         _members.Remove(node);
     }
@@ -214,8 +220,7 @@ internal sealed partial class NetworkPlan
     private void SetExpiry(MemberDescription member)
     {
         var (node, present) = (member.Node, _expiries.GetValueOrDefault(member.Node));
-        if (member.Expiry is null && present != Expiry.Never)
-            Remark($"expires at {TextOf(present)}, and a later plan would add it again without an expiry", node);
+        if (member.Expiry is null && present != Expiry.Never) Remark($"keeps its expiry at {TextOf(present)}, which is not listed", node);
         if (member.Expiry is not { } expiry || expiry == present) return;
         Guard(node);
         Note($"expiry: {TextOf(present)} -> {TextOf(expiry)}", node);

@@ -46,7 +46,7 @@ internal sealed partial class NetworkPlan
         _members = held?.Members.ToDictionary(member => member.Address.Node, member => (member.Role, (IReadOnlyList<string>)member.Tags)) ?? [];
         _held = held?.Members.ToDictionary(member => member.Address.Node) ?? [];
         _suspended = [.. _held.Keys.Where(node => _held[node].IsSuspended)];
-        _listed = [.. (wanted.Members ?? []).Where(member => !basis.HasExpired(member) && !basis.IsGone(member))];
+        _listed = [.. (wanted.Members ?? []).Where(member => !basis.HasExpired(member) && !basis.IsGone(member) && !IsBarred(member))];
         _expiries = _held.Values.Where(member => member.OwnExpiresAt is not null).ToDictionary(member => member.Address.Node, member => Expiry.At(member.OwnExpiresAt!.Value));
     }
 
@@ -165,6 +165,11 @@ internal sealed partial class NetworkPlan
     /// <param name="events">The events of the plan's dry run.</param>
     public async Task PreviewAsync(OptionalReads reads, IReadOnlyList<Event> events)
     {
+        // During a hold, an expired member has no removal yet. Only the dry run of its admission reveals it.
+        var expired = events.OfType<NetworkLeft>().Where(left => left.Network == Id && left.Cause == DepartureCause.Expired).Select(left => left.Node);
+        if (expired.FirstOrDefault(node => _members.ContainsKey(node) && !_held.ContainsKey(node)) is { IsNobody: false } returning)
+            throw Fault("node_id", $"it has expired, so delete it from the file, or run 'membership member set {Id} {returning} member'", returning);
+
         HashSet<NodeId> suspending = [.. _suspended.Where(node => _held.GetValueOrDefault(node) is not { IsSuspended: true })];
         if (!HasPeerRules && suspending.Count == 0 && Changes.All(line => line.Effect == AccessEffect.None)) return;
 

@@ -1,17 +1,28 @@
 using Membership.Audit;
 using Membership.Events;
+using Membership.Queries;
 
 namespace Membership.Client;
 
 /// <summary>Sends the queries of a preview. They return null on failure, because a missing right must not fail the change itself.</summary>
 internal sealed class OptionalReads(IMembership membership, CancellationToken cancel)
 {
+    /// <summary>True to throw on failure instead, where a decision depends on the result.</summary>
+    public bool AreRequired { get; init; }
+
     /// <summary>Reports a transient failure; null for none. Later queries are skipped, so that their timeouts do not add up.</summary>
     public string? Warning { get; private set; }
 
     public static List<Event> EventsOf(DryRunResult run) => [.. run.Events.Select(one => one.Event).OfType<Event>()];
 
     public Task<NodeInfo?> NodeAsync(NodeId node) => AskAsync(() => membership.GetNodeAsync(node, cancel: cancel));
+
+    /// <summary>Returns the node that has or had a key.</summary>
+    public async Task<MemberInfo?> HolderAsync(PublicKey pair)
+    {
+        var found = await TryAsync(() => membership.EnumerateNodesAsync(new NodeSelection(pair), cancel: cancel).ToListAsync(cancel)).ConfigureAwait(false);
+        return found?.FirstOrDefault();
+    }
 
     public Task<NetworkInfo?> NetworkAsync(NetworkId network) => AskAsync(() => membership.GetNetworkAsync(network, cancel: cancel));
 
@@ -37,11 +48,11 @@ internal sealed class OptionalReads(IMembership membership, CancellationToken ca
 
     public Task<List<StoredValue>?> ValuesAsync(Scope scope) => TryAsync(() => membership.EnumerateValuesAsync(new(scope), cancel: cancel).ToListAsync(cancel));
 
-    /// <summary>Returns the records of one action about some nodes, as far as the audit trail still has them.</summary>
-    public Task<List<(AuditEntry Record, Event Event)>?> AuditAsync(NetworkId network, string action, HashSet<NodeId> nodes) => TryAsync(() => membership
-        .EnumerateAuditAsync(new() { Network = network, Node = nodes.Count == 1 ? nodes.First() : null, Action = action }, cancel: cancel)
+    /// <summary>Returns the records of one action about some nodes, or about all, as far as the audit trail still has them.</summary>
+    public Task<List<(AuditEntry Record, Event Event)>?> AuditAsync(NetworkId network, string action, HashSet<NodeId>? nodes) => TryAsync(() => membership
+        .EnumerateAuditAsync(new() { Network = network, Node = nodes?.Count == 1 ? nodes.First() : null, Action = action }, cancel: cancel)
         .Select(record => (Record: record, Event: new EventReader(record.Attributes).Read(record.Action)!))
-        .Where(one => one.Event?.Subjects.Node is { } node && nodes.Contains(node))
+        .Where(one => one.Event?.Subjects.Node is { } node && nodes?.Contains(node) is not false)
         .ToListAsync(cancel));
 
     /// <summary>Returns the number of bytes that are left below the state size limit.</summary>
@@ -71,7 +82,7 @@ internal sealed class OptionalReads(IMembership membership, CancellationToken ca
         {
             return await read().ConfigureAwait(false);
         }
-        catch (MembershipRequestException e)
+        catch (MembershipRequestException e) when (!AreRequired)
         {
             if (e.MayRetry) Warning = $"the preview is incomplete, because a query failed with {e.CodeName}";
             return null;

@@ -64,6 +64,7 @@ public sealed class Plan
     public async Task ApplyAsync(CancellationToken cancel = default)
     {
         if (!IsAtomic) throw new InvalidOperationException($"One transaction cannot hold the {Steps} steps: use {nameof(ApplyInPartsAsync)}.");
+        await RequireNoNewRemovalsAsync(cancel).ConfigureAwait(false);
         await SendAsync(FillWhole, _membership.RunTransactionAsync, earlier: null, cancel).ConfigureAwait(false);
     }
 
@@ -87,6 +88,7 @@ public sealed class Plan
     /// <summary>Applies one transaction for each item that the caller reads.</summary>
     internal async IAsyncEnumerable<(string Network, int Steps, bool EndsNetwork)> ApplyPartsAsync([EnumeratorCancellation] CancellationToken cancel)
     {
+        await RequireNoNewRemovalsAsync(cancel).ConfigureAwait(false);
         foreach (var network in _networks)
         {
             var id = network.Id;
@@ -129,7 +131,8 @@ public sealed class Plan
             if (trial.Outcome?.Require() is not { } run) continue;
 
             // The preview needs none of the events that most members have.
-            events.AddRange(OptionalReads.EventsOf(run).Where(one => one is not (MemberTagsChanged or NetworkJoined or NetworkLeft)));
+            events.AddRange(OptionalReads.EventsOf(run)
+                .Where(one => one is not (MemberTagsChanged or NetworkJoined or NetworkLeft { Cause: not DepartureCause.Expired })));
         }
 
         _departures.EndValidation();
@@ -145,6 +148,18 @@ public sealed class Plan
 
         Remarks = [.. _all.SelectMany(network => network.Remarks), .. remarks];
         ShowSkipped();
+    }
+
+    // No condition can show that a node has joined and been kicked since the plan.
+    private async Task RequireNoNewRemovalsAsync(CancellationToken cancel)
+    {
+        foreach (var network in _networks)
+        {
+            var barred = await _basis.ReadBarredAsync(_membership, [(network.Wanted, network.Held)], cancel).ConfigureAwait(false);
+            if (barred.Keys.Select(member => member.Node).Intersect(network.FinalMembers).FirstOrDefault() is not { IsNobody: false } node) continue;
+            var rejection = new Rejection(Code.ConditionFailed, Code.ConditionFailed.ToName(), null);
+            throw new MembershipRequestException(rejection with { Detail = $"node {node} was removed from {network.Name} since the plan" }, requestId: null);
+        }
     }
 
     private int FillWhole(PlanBatch batch) => _networks.Sum(network => batch.Fill(network.Steps, network.Id));

@@ -25,6 +25,10 @@ internal sealed record PlanBasis(ulong Revision, DateTimeOffset Now, bool Prune)
     /// <summary>The registered nodes that are listed in a network of which they are not a member.</summary>
     public IReadOnlyDictionary<NodeId, NodeInfo> Joining { get; private init; } = new Dictionary<NodeId, NodeInfo>();
 
+    /// <summary>The listed nodes that stay out of a network, because they were kicked or have expired.</summary>
+    public IReadOnlyDictionary<(NetworkId Network, NodeId Node), Readmission> Barred { get; private init; } =
+        new Dictionary<(NetworkId, NodeId), Readmission>();
+
     /// <summary>The number of networks in the registry.</summary>
     public int NetworkCount { get; init; }
 
@@ -85,7 +89,26 @@ internal sealed record PlanBasis(ulong Revision, DateTimeOffset Now, bool Prune)
             }
         }
 
-        return this with { Nodes = nodes, Joining = joining };
+        var basis = this with { Nodes = nodes, Joining = joining };
+        return basis with { Barred = await basis.ReadBarredAsync(membership, matches, cancel).ConfigureAwait(false) };
+    }
+
+    /// <summary>Reads the present value of <see cref="Barred"/> for some networks.</summary>
+    public async Task<Dictionary<(NetworkId Network, NodeId Node), Readmission>> ReadBarredAsync(
+        IMembership membership, IEnumerable<(NetworkDescription Wanted, HeldNetwork? Held)> matches, CancellationToken cancel)
+    {
+        var reads = new OptionalReads(membership, cancel) { AreRequired = true };
+        Dictionary<(NetworkId, NodeId), Readmission> barred = [];
+        foreach (var (wanted, held) in matches)
+        {
+            var joining = NonMembersOf(wanted, held).Select(Joining.GetValueOrDefault).OfType<NodeInfo>().ToList();
+            if (held is null || joining.Count == 0) continue;
+            var removals = (await reads.RemovalsAsync(held.Id).ConfigureAwait(false))!.ToDictionary(removal => removal.PublicKey);
+            var departures = await Readmissions.ReadAsync(reads, held.Id, joining, removals).ConfigureAwait(false);
+            foreach (var (node, last) in departures.Where(one => one.Value.UndoesDecision)) barred[(held.Id, node)] = last;
+        }
+
+        return barred;
     }
 
     private static IEnumerable<NodeId> NonMembersOf(NetworkDescription wanted, HeldNetwork? held) =>

@@ -11,6 +11,9 @@ internal static class PlanLimits
     /// <summary>The size of a removal with one join key.</summary>
     public const long RemovalBytes = 268;
 
+    /// <summary>The size of a removal without a join key.</summary>
+    public const int KeylessRemovalBytes = 220;
+
     /// <summary>The size of a value, without its content.</summary>
     public const long ValueBytes = 128;
 

@@ -6,38 +6,51 @@ namespace Membership.Client;
 /// <summary>Explains why and when the nodes that a change admits had to leave the network.</summary>
 internal static class Readmissions
 {
-    /// <summary>Returns a warning for each node that has a removal, or whose last departure in the audit trail was not its own decision.</summary>
-    public static async Task<List<AccessWarning>> ReadAsync(
+    /// <summary>Returns the cause and date for each node that has a removal, or whose last departure in the audit trail was not its own decision.</summary>
+    /// <remarks>A machine without a join key gets no removal before state version 14.</remarks>
+    public static async Task<Dictionary<NodeId, Readmission>> ReadAsync(
         OptionalReads reads, NetworkId network, IEnumerable<NodeInfo> joining, IReadOnlyDictionary<PublicKey, RemovalInfo> removals)
     {
-        List<AccessWarning> warnings = [];
-        HashSet<NodeId> others = [];
+        Dictionary<NodeId, Readmission> found = [];
+        Dictionary<PublicKey, NodeId> others = [];
         foreach (var node in joining)
         {
-            if (!removals.TryGetValue(node.PublicKey, out var removal)) others.Add(node.Node);
-            else if (removal.Cause != RemovalCause.Suspended) warnings.Add(new(node.Node, $"is readmitted, which clears its removal ({TextOf(removal)})"));
+            if (removals.TryGetValue(node.PublicKey, out var removal)) found[node.Node] = new(removal.Cause, removal.RemovedAt, HasRemoval: true);
+            else others[node.PublicKey] = node.Node;
         }
 
-        // A machine that never used a join key has no removal.
-        if (others.Count == 0) return warnings;
-        var kicks = await reads.AuditAsync(network, "member.kicked", others).ConfigureAwait(false) ?? [];
-        var leaves = await reads.AuditAsync(network, "network.left", others).ConfigureAwait(false) ?? [];
-        var latest = kicks.Concat(leaves).OrderByDescending(one => one.Record.Number).DistinctBy(one => one.Event.Subjects.Node);
-        foreach (var (record, departure) in latest.Reverse())
+        if (others.Count == 0) return found;
+        HashSet<NodeId> nodes = [.. others.Values];
+        var kicks = await reads.AuditAsync(network, "member.kicked", nodes).ConfigureAwait(false) ?? [];
+        var leaves = await reads.AuditAsync(network, "network.left", nodes).ConfigureAwait(false) ?? [];
+        var lifts = kicks.Count + leaves.Count == 0 ? [] : await reads.AuditAsync(network, "removal.lifted", nodes: null).ConfigureAwait(false) ?? [];
+        foreach (var pair in lifts.Select(one => ((RemovalLifted)one.Event).PublicKey).Where(pair => !others.ContainsKey(pair)))
+            others[pair] = (await reads.HolderAsync(pair).ConfigureAwait(false))?.Node ?? NodeId.Nobody;
+        var latest = kicks.Concat(leaves).Concat(lifts).OrderByDescending(one => one.Record.Number).DistinctBy(one => NodeOf(one.Event));
+        foreach (var (record, last) in latest.Reverse())
         {
-            if (CauseOf(record, departure) is not { } cause) continue;
-            warnings.Add(new(departure.Subjects.Node, $"is readmitted ({cause.ToText()}, {DateTimeOffset.FromUnixTimeMilliseconds(record.Time):u})"));
+            if (CauseOf(record, last) is { } cause) found[NodeOf(last)] = new(cause, DateTimeOffset.FromUnixTimeMilliseconds(record.Time), HasRemoval: false);
         }
 
-        return warnings;
-    }
+        return found;
 
-    private static string TextOf(RemovalInfo removal) => removal.RemovedAt is { } date ? $"{removal.Cause.ToText()}, {date:u}" : removal.Cause.ToText();
+        NodeId NodeOf(Event one) => one is RemovalLifted lift ? others.GetValueOrDefault(lift.PublicKey) : one.Subjects.Node;
+    }
 
     private static RemovalCause? CauseOf(AuditEntry record, Event departure) => departure switch
     {
+        RemovalLifted => null,
         NetworkLeft { Cause: DepartureCause.Expired } => RemovalCause.Expired,
         NetworkLeft left when record.Actor == $"node:{left.Node}" => null,
         _ => RemovalCause.Kicked,
     };
+}
+
+/// <summary>The last departure of a node that a change would admit again.</summary>
+internal sealed record Readmission(RemovalCause Cause, DateTimeOffset? At, bool HasRemoval)
+{
+    /// <summary>True when admitting the node would undo a decision. A suspended node returns suspended, and one that has left may return.</summary>
+    public bool UndoesDecision => Cause is not (RemovalCause.Left or RemovalCause.Suspended);
+
+    public override string ToString() => At is { } date ? $"{Cause.ToText()}, {date:u}" : Cause.ToText();
 }

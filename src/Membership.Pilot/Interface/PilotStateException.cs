@@ -40,4 +40,7 @@ public enum PilotStateProblem
 
     /// <summary>An entry of <see cref="PilotImportOptions.Keys"/> does not fit the file.</summary>
     KeyInvalid,
+
+    /// <summary>A restriction cannot be carried over, and <see cref="PilotImportOptions.AcceptWiderAccess"/> is not set.</summary>
+    WiderAccess,
 }

@@ -86,7 +86,8 @@ internal struct LiveNode
     /// <summary>The date at which the key was registered, or used again after a silence.</summary>
     public long KeyCreated;
 
-    public bool KeyExpires;
+    /// <summary>The expiry of the key in Unix ms; 0 when it is unreadable, and null for none.</summary>
+    public long? KeyExpires;
 
     /// <summary>The part of the listed networks that belongs to the node.</summary>
     public Range Networks;

@@ -117,7 +117,7 @@ internal sealed class StateFileReader
             else if (json.ValueTextEquals("task_exec"u8) && json.Read()) node.TaskExec = json.ReadFlag();
             else if (json.ValueTextEquals("owner"u8) && json.Read()) node.HasOwner = json.ReadText().Length > 0;
             else if (json.ValueTextEquals("key_created"u8) && json.Read()) node.KeyCreated = _file.Seen(json.ReadDate());
-            else if (json.ValueTextEquals("key_expires"u8) && json.Read()) node.KeyExpires = json.ReadText().Length > 0;
+            else if (json.ValueTextEquals("key_expires"u8) && json.Read()) node.KeyExpires = json.ReadText().Length > 0 ? json.ReadDate() : null;
             else if (json.ValueTextEquals("last_seen"u8) && json.Read()) _file.Seen(json.ReadDate());
             else json.Skip();
         }

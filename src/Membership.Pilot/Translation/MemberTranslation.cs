@@ -114,6 +114,9 @@ internal sealed class MemberTranslation(StateFile file, NodeTranslation nodes, D
                 new(node),
                 $"Tags of node {node} in network {stored.Id} are duplicated, invalid or more than {limits.TagsMax}. The others stay.",
                 given.Count - tags.Length);
+
+            // An expression policy can deny by a tag.
+            if (!stored.ExprPolicy.IsEmpty && given.Except(tags).Any()) notes.MarkWidening();
         }
 
         return tags;

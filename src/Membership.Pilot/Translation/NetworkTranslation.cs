@@ -59,6 +59,7 @@ internal sealed class NetworkTranslation
             PilotImportCodes.ExprPolicyDropped,
             new(stored.Id),
             $"The expression policy of network {stored.Id} is invalid, longer than 64 KiB or too deeply nested. It is left out, so it does not restrict the members.");
+        _notes.MarkWidening();
         return default;
     }
 
@@ -134,6 +135,7 @@ internal sealed class NetworkTranslation
         {
             var change = maxMembers > 0 ? $"below their number. The limit becomes {maxMembers}" : "not possible here. The network has no limit";
             AddPolicyNote(stored, $"limit of {stored.MaxMembers} members is {change}");
+            if (maxMembers == 0 && stored.MaxMembers > 0) _notes.MarkWidening();
         }
 
         ImmutableArray<ushort> ports =
@@ -143,6 +145,7 @@ internal sealed class NetworkTranslation
             AddPolicyNote(
                 stored, $"list of {stored.AllowedPorts.Count} ports is too long, or has duplicate or invalid ports. "
                 + (ports.IsEmpty ? "It has no valid port, so all ports are allowed" : $"The first {ports.Length} valid ports stay"));
+            if (ports.IsEmpty) _notes.MarkWidening();
         }
 
         var description = TranslateDescription(stored.Description, limits.PolicyDescriptionBytesMax);
@@ -174,6 +177,7 @@ internal sealed class NetworkTranslation
         if (stored.Rules.IsEmpty) return null;
         if (RulesJson.TryParse(stored.Rules, out var rules)) return rules;
         _notes.AddNetwork(PilotImportCodes.RulesDropped, new(stored.Id), $"The rules of network {stored.Id} are invalid. They are left out.");
+        _notes.MarkWidening();
         return null;
     }
 }

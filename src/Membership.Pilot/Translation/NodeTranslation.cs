@@ -24,9 +24,20 @@ internal sealed class NodeTranslation(StateFile file, PilotImportOptions options
         Array.Sort(ids);
         DropInvalidKeys(ids, cancel);
         DropSharedKeys(ids);
+        var now = options.Clock.GetUtcNow().ToUnixTimeMilliseconds();
         foreach (var id in ids)
         {
-            if (_nodes[id] is { Key: { } key } node) state.AddNode(new(id), Translate(id, key, node.LiveIndex));
+            if (_nodes[id] is not { Key: { } key } node) continue;
+            var expiry = node.LiveIndex < 0 ? null : file.Nodes[node.LiveIndex].KeyExpires;
+            if (expiry > 0 && expiry <= now)
+            {
+                _nodes[id] = node with { Key = null };
+                notes.AddNode(PilotImportCodes.KeyExpired, new(id), $"The key of node {id} has expired. The node is left out, with its memberships.");
+                continue;
+            }
+
+            state.AddNode(new(id), Translate(id, key, node.LiveIndex));
+            if (expiry is { } date) TranslateExpiry(state, new(id), date);
         }
 
         var owners = file.Nodes.Count(node => node.HasOwner);
@@ -126,12 +137,24 @@ internal sealed class NodeTranslation(StateFile file, PilotImportOptions options
         }
     }
 
+    private void TranslateExpiry(StateBuilder state, NodeId id, long date)
+    {
+        if (date == 0)
+        {
+            notes.AddNode(PilotImportCodes.KeyExpiryDropped, id, $"The expiry of the key of node {id} is not a date, so the key stays valid.");
+            notes.MarkWidening();
+            return;
+        }
+
+        state.SetNodeExpiry(id, date);
+        var when = DateTimeOffset.FromUnixTimeMilliseconds(date);
+        notes.AddNode(PilotImportCodes.KeyExpiryMoved, id, $"Node {id} expires with its key at {when:u}, even if it rotates the key.");
+    }
+
     private Node Translate(uint id, PublicKey key, int liveIndex)
     {
         if (liveIndex < 0) return new(key, KeyVersion: 1, "", TaskExec: false, dates.Registered(id, keyCreated: 0));
         var live = file.Nodes[liveIndex];
-        if (live.KeyExpires)
-            notes.AddNode(PilotImportCodes.KeyExpiryDropped, new(id), $"The key of node {id} had a date of expiry. Here, keys do not expire, so the key stays valid.");
         var externalId = live.ExternalId;
         if (!NameRules.FitsBytes(externalId, Limits.Production.ExternalIdBytesMax))
         {

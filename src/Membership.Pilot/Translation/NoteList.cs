@@ -13,6 +13,9 @@ internal sealed class NoteList
 
     public void AddMember(string code, NetworkId network, NodeId node, string text, long count = 1) => Notes.Add(new(code, network, node, count, text));
 
+    /// <summary>Marks the last note as the loss of a restriction.</summary>
+    public void MarkWidening() => Notes[^1] = Notes[^1] with { WidensAccess = true };
+
     /// <summary>Returns the number with the noun, such as <c>1 node</c> or <c>2 nodes</c>.</summary>
     public static string Count(long count, string noun) => count == 1 ? $"1 {noun}" : $"{count} {noun}s";
 }

@@ -140,8 +140,6 @@ internal static class Field
     public static readonly Field<string> IdempotencyKey = new(
         "idempotency_key", FieldTypes.Text, "Makes a write safe to retry for 24 hours. Send 1 to 256 bytes here or in the Idempotency-Key header.",
         Quoted("order-7"));
-    public static readonly Field<ImmutableArray<string>> IgnoredFields = new(
-        "ignored_fields", FieldTypes.Texts, "The first unknown fields of the request. They had no effect.", """["comment"]""");
     public static readonly Field<long> Index = new("index", FieldTypes.Long, "The log index of the snapshot.", "40");
     public static readonly Field<bool> IncludeSelf = new(
         "include_self", FieldTypes.Flag, "True to return the node itself in self. A change to its values then resets the list.", "true");
@@ -182,6 +180,7 @@ internal static class Field
     public static readonly Field<uint> Last = new("last", FieldTypes.UInt, "The highest number of the range.", "254");
     public static readonly Field<string> Leader = new("leader", FieldTypes.Text, "The id of the leader.", Quoted("a"));
     public static readonly Field<long> LeaseGraceMs = new("lease_grace_ms", FieldTypes.Long, "The remaining grace period of ephemeral nodes after an outage.", "86400000");
+    public static readonly Field<bool> LeaseOverdue = new("lease_overdue", FieldTypes.Flag, "True for only the nodes that have stopped renewing.", "true");
     public static readonly Field<int> Length = new("length", new NumberType<int>(1, SnapshotRead.LengthMax), "The number of bytes to read.", "65536");
     public static readonly Field<long> LifetimeS = new(
         "lifetime_s", new NumberType<long>(0, uint.MaxValue), "An ephemeral node's lease duration in seconds, at least 30. 0 makes the node permanent.", "300");

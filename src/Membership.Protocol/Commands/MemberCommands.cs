@@ -194,18 +194,25 @@ internal static class MemberCommands
         var details = f.IfTrue(Field.Details, s => s is not null);
         var (key, externalId) = (f.Criterion(KeyText, s => s?.PublicKey?.ToString()), f.Criterion(SomeExternalId, s => s?.ExternalId));
         var isExact = f.Maybe(Field.Exact, s => s?.ExternalId is null ? null : s.Exact) ?? true;
-        if (!details && key is null && externalId is null) return null;
+        var isOverdue = f.IfTrue(Field.LeaseOverdue, s => s is { LeaseOverdue: true });
+        if (!details && !isOverdue && key is null && externalId is null) return null;
 
         // A key that cannot be parsed becomes a key that no node can have.
         _ = PublicKey.TryParse(key, out var read);
-        return NodeSelection.All with { PublicKey = key is null ? null : read, ExternalId = externalId, Exact = isExact };
+        return NodeSelection.All with { PublicKey = key is null ? null : read, ExternalId = externalId, Exact = isExact, LeaseOverdue = isOverdue };
     }
 
     // A caller that selects one member and receives all of them would take each of them for a match.
     private static Found<Page<MemberAnswer, MemberCursor>> FindNodes(ListNodes q, Viewer state)
     {
         if (q is { Id.IsBackbone: true, Selection: { } selection }) return Whole(state.ListAllNodes(selection, q.Limit ?? NodesMax, q.After), q.Limit);
-        NamedField? selector = q.Selection switch { { PublicKey: not null } => Field.PublicKey, { ExternalId: not null } => Field.ExternalId, _ => null };
+        NamedField? selector = q.Selection switch
+        {
+            { PublicKey: not null } => Field.PublicKey,
+            { ExternalId: not null } => Field.ExternalId,
+            { LeaseOverdue: true } => Field.LeaseOverdue,
+            _ => null,
+        };
         return selector is null
             ? Whole(state.ListNodes(q.Id, q.Limit ?? NodesMax, q.After), q.Limit)
             : ErrorAnswer.From(RequestFault.Argument(selector.Name) with { Problem = "selects nodes only in the backbone: set network_id to 0" });

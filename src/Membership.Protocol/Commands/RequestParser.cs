@@ -45,7 +45,8 @@ public sealed class RequestParser
         ]);
 
     private static readonly KnownKeys EnvelopeKeys = new(
-        [FieldNames.Type, FieldNames.Call, FieldNames.AnyOrder, FieldNames.TraceParent, "payloadType", "payload", "signatures"], "the envelope: put it into the payload");
+        [FieldNames.Type, FieldNames.Call, FieldNames.AnyOrder, FieldNames.TraceParent, "payloadType", "payload", "signatures"],
+        "the envelope: put it into the payload") { Offered = [] };
 
     private static readonly ConcurrentDictionary<CommandDefinition, KnownKeys> Keys = [];
 
@@ -126,7 +127,7 @@ public sealed class RequestParser
     {
         var fields = Message.Reading(json, isLenient && SentByStockClients.Contains(definition.Name), HasGoDefaults);
 
-        // These two guards have a remedy of their own.
+        // These two fields have a remedy of their own.
         if (definition is MutationDefinition && json[FieldNames.DryRun] is { IsAbsent: false, Token: not JsonTokenType.False })
             fields.Refuse(new FieldProblem(FieldNames.DryRun, "is not a field: send the change as a step of the command dry_run"));
         if (definition != TransactionCommands.RunTransaction && definition != TransactionCommands.DryRun && !json[FieldNames.Conditions].IsAbsent)
@@ -156,13 +157,9 @@ public sealed class RequestParser
         command.Receive(Message.Describing(own));
         string[] shared = [.. SharedFields, FieldNames.RememberSigner, FieldNames.RememberedSigner, FieldNames.Conditions, FieldNames.DryRun];
 
-        // Clients send the size of a page with any query whose options have one. A query with only the shared fields has nothing to restrict.
-        var isBare = command is QueryDefinition && own.Names.First() == "consistency";
-        return new(SchemaOf(command).Names.Concat(shared), command.Name)
-        {
-            Offered = [.. own.Names],
-            IsHarmless = name => isBare || (command is QueryDefinition && name == "limit"),
-        };
+        // Clients send the size and the start of a page with any query whose options have them.
+        string[] ofQueries = command is QueryDefinition ? [Field.Limit.Name, Field.After.Name] : [];
+        return new([.. SchemaOf(command).Names, .. shared, .. ofQueries], command.Name) { Offered = [.. own.Names] };
     });
 
     private bool TryReadPlain(
@@ -195,7 +192,6 @@ public sealed class RequestParser
             LegacySignature = signature,
             RememberedSigner = remembered,
             Cluster = cluster,
-            IgnoredFields = f.Ignored,
         };
         return true;
     }
@@ -225,7 +221,6 @@ public sealed class RequestParser
             IssuedAt = claims.IssuedAt,
             Claims = claims,
             RememberOn = rememberOn,
-            IgnoredFields = f.Ignored,
         };
         return true;
     }

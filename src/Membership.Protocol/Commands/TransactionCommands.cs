@@ -38,7 +38,7 @@ internal static class TransactionCommands
         return new(kind, scope, name, revision ?? (ulong)(term ?? 0));
     })
     {
-        Keys = new(ConditionFields, "a condition") { Offered = ConditionFields, IsOfCondition = true },
+        Keys = new(ConditionFields, "a condition"),
     };
 
     public static readonly Change<TransactionInput, RunTransaction, StepAnswers> RunTransaction = new(
@@ -78,7 +78,6 @@ internal static class TransactionCommands
             var command = step.HasSender ? SendStep(step, call) : ReceiveStep(step);
             if (step.IsWriting) return null;
             if (step.Fault is { } fault) return fault with { Step = steps.Count };
-            if (step.Ignored is { } ignored) message.Ignore(ignored, $"{Field.Steps.Name}[{steps.Count}].");
             commands.Add((MutationCommand)command!);
             steps.Add(new(commands[^1].Mutation) { NetworkFrom = step.Links.NetworkFrom });
             return null;
@@ -91,7 +90,6 @@ internal static class TransactionCommands
             var condition = Condition.Form(new(part, from));
             if (part.IsWriting) return null;
             if (part.Fault is { } fault) return fault with { Condition = conditions.Count };
-            if (part.Ignored is { } ignored) message.Ignore(ignored, $"{Field.Conditions.Name}[{conditions.Count}].");
             conditions.Add(condition);
             return null;
         }

@@ -19,7 +19,6 @@ internal sealed class Message
     private readonly Message? _whole;
     private StrongBox<RequestFault>? _fault;
     private bool _namesBackbone;
-    private List<string>? _ignored;
 
     private Message(Utf8JsonWriter? writer = null, bool isAnswer = false, Message? whole = null) => (_writer, _isAnswer, _whole) = (writer, isAnswer, whole);
 
@@ -43,7 +42,7 @@ internal sealed class Message
     /// <summary>True when a written answer has passed its limit. Lists then end early, because an error replaces such an answer.</summary>
     public bool IsTooLarge => _isAnswer && _writer is not null && _writer.BytesCommitted + _writer.BytesPending > Bytes;
 
-    /// <summary>True when the request may come from a stock client. Such a request may have misspelt fields, and a join token for an open network.</summary>
+    /// <summary>True when the request may come from a stock client. Such a request may have unknown fields, and a join token for an open network.</summary>
     public bool IsLenient { get; init; }
 
     /// <summary>True when an omitted field means what it does in the Go package: for a stock client, and in a handler that has a Go name.</summary>
@@ -66,9 +65,6 @@ internal sealed class Message
 
     /// <summary>The fault of the first invalid field, or else <see cref="Code.Backbone"/> if a mutation names the backbone. Read it after all fields.</summary>
     public RequestFault? Fault => _fault?.Value ?? (_namesBackbone ? new RequestFault(Code.Backbone) : null);
-
-    /// <summary>The names of the first unknown fields; null when there are none.</summary>
-    public IReadOnlyList<string>? Ignored => _ignored;
 
     public static Message Reading(JsonObject json, bool isLenient = false, bool hasGoDefaults = false) =>
         new() { Json = json, IsLenient = isLenient, HasGoDefaults = hasGoDefaults };
@@ -173,21 +169,14 @@ internal sealed class Message
         if (((_whole ?? this).Bytes += bytes) > Frame.BytesMax) throw new ArgumentException("A request has at most 4 MiB.");
     }
 
-    /// <summary>Refuses an unknown field that must not be ignored, and notes the other unknown fields.</summary>
+    /// <summary>Rejects an unknown field, unless the request may come from one of Pilot's clients.</summary>
     /// <param name="keys">The known keys.</param>
     /// <param name="part">The object; null for that of the message.</param>
     /// <param name="path">The text before each name, such as <c>rules.</c></param>
     public void CheckKeys(KnownKeys keys, JsonObject? part = null, string path = "")
     {
-        List<string>? unknown = null;
-        if ((part ?? Json) is { } json && keys.Check(json, ref unknown, IsLenient) is { } wrong) Refuse(wrong with { Field = path + wrong.Field });
-        if (unknown is not null) Ignore(unknown, path);
-    }
-
-    /// <summary>Notes unknown fields of a part of the request.</summary>
-    public void Ignore(IEnumerable<string> names, string path)
-    {
-        foreach (var name in names) IgnoredFields.Add(ref _ignored, path + name);
+        if (IsLenient || (part ?? Json) is not { } json) return;
+        if (keys.Check(json, onlyMisspelt: HasGoDefaults) is { } wrong) Refuse(wrong with { Field = path + wrong.Field });
     }
 
     /// <summary>Notes the network that a mutation changes. The backbone is refused after all fields.</summary>

@@ -27,6 +27,7 @@ public sealed partial class RegistryHandlers
 {
     private readonly MembershipReplica _replica;
     private readonly Authenticator _authenticator;
+    private readonly bool _servesStockClients;
     private readonly MutationAdmission _admission;
     private readonly MutationHandler _mutations;
     private readonly RejectedInputs _rejectedInputs;
@@ -68,6 +69,7 @@ public sealed partial class RegistryHandlers
         _refusals = new(LogThrottle.ConnectionPause, time);
         _issuer = new(replica.ClusterId, secret, options.MemberCertificateLifetime, time);
         _lacksVote = () => replica.WaitsForVote;
+        _servesStockClients = options.StockWords;
         Parser = new(options.StockWords);
         var tokens = new AdminTokens(options, secret, time, _logger);
         replica.Accept(tokens);
@@ -191,7 +193,6 @@ public sealed partial class RegistryHandlers
     {
         writer.LacksVote = _lacksVote;
         writer.Issuer = _issuer;
-        writer.IgnoredFields = request.IgnoredFields;
         if (request.WantsEndPoints) writer.EndPoints = _replica.ClientAddresses;
         var measure = _instruments.Begin(request);
         Code? code = null;
@@ -259,7 +260,10 @@ public sealed partial class RegistryHandlers
         }
 
         if (StockRegistrationHandler.Handles(request)) return null;
-        return _authenticator.CheckRequiredCredential(request, source) is var code and not Code.Ok ? Refuse(writer, code) : null;
+        if (_authenticator.CheckRequiredCredential(request, source) is var code and not Code.Ok) return Refuse(writer, code);
+        if (!_servesStockClients || UnenforcedRestrictions.FindUnconfirmed(request.Command) is not { } unconfirmed) return null;
+        writer.WriteError(unconfirmed);
+        return Identity.Refused(unconfirmed.Code);
     }
 
     // Returns null unless the state alone answers the request.

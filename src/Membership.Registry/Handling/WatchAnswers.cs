@@ -36,7 +36,7 @@ internal sealed class WatchAnswers(MembershipReplica replica)
         var page = shared.Page;
         if (page.OldestRevision is not null) return writer.WriteEvents(request, replica.Revision, new([], page.NextRevision, page.OldestRevision));
         if (writer.IsTyped) return writer.WriteEvents(request, replica.Revision, new(page.Events, page.NextRevision));
-        if (writer is not { Call: null, EndPoints: null, IgnoredFields: null })
+        if (writer is not { Call: null, EndPoints: null })
             return writer.WriteEvents(request, replica.Revision, new(page.Events, page.NextRevision) { IsFollowed = isFollowed }, shared.Text ??= AnswerWriter.ToText(page.Events));
         if ((isFollowed ? shared.FollowedAnswer : shared.Answer) is { } answer)
         {

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Membership.Protocol.Tokens;
 using Membership.Replication.Storage;
 
 namespace Membership.Registry;
@@ -8,7 +9,7 @@ namespace Membership.Registry;
 /// removed token becomes invalid within seconds.
 /// </summary>
 /// <remarks>
-/// While the file is missing or unreadable, the last tokens stay valid. When the file is readable but has no tokens, all earlier tokens become invalid.
+/// Emptying or deleting the file revokes its tokens, and so does a replacement that cannot be read. An atomic replacement interrupts no request.
 /// Thread-safe. The file is checked when the tokens are read, at most once a second.
 /// </remarks>
 public sealed class AdminTokensFile
@@ -18,12 +19,13 @@ public sealed class AdminTokensFile
     /// <summary>Reads the file.</summary>
     /// <param name="path">The file.</param>
     /// <param name="time">The clock; null for the system clock.</param>
-    /// <exception cref="IOException">The file is unreadable.</exception>
+    /// <exception cref="IOException">The file is unreadable, or every account of the machine can read it.</exception>
     /// <exception cref="UnauthorizedAccessException">The process has no permission to read the file.</exception>
     public AdminTokensFile(string path, TimeProvider? time = null)
     {
         ArgumentNullException.ThrowIfNull(path);
         FilePath = Path.GetFullPath(path);
+        SecretFile.RequirePrivate(FilePath);
         _tokens = new([FilePath], ReadTokens, time);
     }
 
@@ -31,7 +33,7 @@ public sealed class AdminTokensFile
     public string FilePath { get; }
 
     /// <summary>The valid tokens.</summary>
-    public ImmutableArray<string> Tokens => _tokens.Content;
+    public ImmutableArray<string> Tokens => _tokens.Content is var tokens && _tokens.IsLost ? [] : tokens;
 
     /// <summary>The reason why the last read failed; null when it succeeded.</summary>
     internal string? Problem => _tokens.Problem;

@@ -41,7 +41,7 @@ internal static partial class RegistryLog
     public static partial void AdminTokensChanged(this ILogger logger, string file, int count);
 
     /// <summary>The file of admin tokens is unreadable.</summary>
-    [OperatorAction("Fix the file. The previously loaded tokens stay valid in the meantime.")]
+    [OperatorAction("Fix the file. Its tokens are rejected until then.")]
     [LoggerMessage(306, LogLevel.Error, "The admin token file {File} cannot be read: {Problem}")]
     public static partial void AdminTokensUnreadable(this ILogger logger, string file, string problem);
 

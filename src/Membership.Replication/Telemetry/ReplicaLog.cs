@@ -80,7 +80,7 @@ internal static partial class ReplicaLog
     public static partial void DirectoryUnreadable(this ILogger logger, string file, string problem);
 
     /// <summary>This replica has no vote.</summary>
-    [OperatorAction("Add the replica to the cluster. If it was a voter, remove it first. To create a new cluster instead, start it with Bootstrap.")]
+    [OperatorAction("Add the replica to the cluster. If it was a voter, remove it first. To create a new cluster instead, set `Bootstrap` or `--bootstrap`.")]
     [LoggerMessage(123, LogLevel.Warning, "The data folder is empty, so this replica has no vote until it is added to the cluster.")]
     public static partial void FolderEmpty(this ILogger logger);
 
@@ -340,7 +340,7 @@ internal static partial class ReplicaLog
     public static partial void CreatedEmptyCluster(this ILogger logger, string cluster, string folder);
 
     /// <summary>A replica outside development has <c>Bootstrap</c> set although its cluster exists.</summary>
-    [OperatorAction("Remove `Bootstrap` or `--bootstrap` from the settings. No restart is needed.")]
+    [OperatorAction("Remove `Bootstrap`, `--bootstrap` or `MEMBERSHIP_BOOTSTRAP`. No restart is needed.")]
     [LoggerMessage(
         198, LogLevel.Warning, "Bootstrap is still set, but cluster {Cluster} exists. Remove it, or a start without the data could create an empty cluster.")]
     public static partial void BootstrapIsStillSet(this ILogger logger, string cluster);

@@ -96,7 +96,6 @@ internal static class InitCommand
             ["cluster"] = cluster,
             ["replicas"] = new JsonArray([.. all.Select(replica => (JsonNode)$"{replica.ReplicaId}={AddressOf(replica, ReplicaPort)}")]),
             ["data"] = "/var/lib/membership",
-            ["bootstrap"] = true,
             ["listenWire"] = $"{new IPEndPoint(listen, ClientPort)}",
             ["https"] = $"{new IPEndPoint(listen, HttpsPort)}",
             ["metrics"] = "127.0.0.1:9464",
@@ -117,16 +116,17 @@ internal static class InitCommand
 
           {string.Join("\n  ", issued.Select(FilesOf))}
 
-        Do not copy tls/{ReplicaAuthority.KeyFile}, because it can create certificates that every replica trusts. Start each replica in the folder of its files:
+        Do not copy tls/{ReplicaAuthority.KeyFile}, because it can create certificates that every replica trusts. To create the cluster, start each replica once
+        with --bootstrap, in the folder of its files. Leave the flag out of every later start, and out of service units:
 
-          membership-server --config ID.json
+          membership-server --config ID.json --bootstrap
 
         Then check the cluster, in such a folder:
 
           export MEMBERSHIP_ENDPOINTS={string.Join(',', replicas.Select(replica => AddressOf(replica, ClientPort)))}
           membership health --token-file tokens --tls-authority tls/ca.pem
 
-        After that, remove "bootstrap" from each ID.json. The certificates expire on {issued[0].ValidUntil:yyyy-MM-dd}, and {CertificatesCommand.Name} renews them.
+        The certificates expire on {issued[0].ValidUntil:yyyy-MM-dd}, and {CertificatesCommand.Name} renews them.
         """;
 
     private static string FilesOf(IssuedCertificate issued) =>

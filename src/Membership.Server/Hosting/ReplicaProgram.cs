@@ -57,7 +57,6 @@ internal static class ReplicaProgram
 
     private static void Announce(MembershipReplicaOptions options, ReplicaPlan plan, ILogger log)
     {
-        foreach (var open in SecretFiles.FindOpen(plan.Settings)) log.LogWarning("{Problem}", open);
         foreach (var ignored in plan.Telemetry.Collectors.Problems) log.LogWarning("{Problem}", ignored);
         if (plan.Tokens.All.Any(TokenStrength.IsWeak)) log.LogWarning("An admin token is easy to guess. Create a better one with 'openssl rand -base64 24'.");
 
@@ -72,11 +71,11 @@ internal static class ReplicaProgram
         if (plan.Commands?.Https is { } https) AnnounceCommands(new($"https://{https}"), log);
         if (plan.Page is { } page)
         {
-            var readers = page.Tokens is null ? "every account of this machine can read it: see --page-demands-token" : "it requires an admin token";
+            var readers = page.Tokens is null ? "it requires no token" : "it requires an admin token";
             log.LogInformation("The dashboard is at http://127.0.0.1:{Port}/, and {Readers}.", page.Port, readers);
         }
 
-        if (ReplicaSettings.IsOn(plan.Settings, "dev")) Console.WriteLine(TrialSettings.Describe(plan.Settings));
+        if (ReplicaSettings.IsOn(plan.Settings, "dev")) Console.WriteLine(TrialSettings.Describe(plan.Settings, plan.Page));
     }
 
     private static void AnnounceCommands(Uri url, ILogger log) =>

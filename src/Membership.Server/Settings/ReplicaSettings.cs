@@ -24,7 +24,14 @@ internal static class ReplicaSettings
         var environment = SettingsInEnvironment.Read(variables ?? SettingsInEnvironment.Variables);
         var settings = new ConfigurationBuilder();
         if ((commandLine.GetValueOrDefault("config") ?? environment.GetValueOrDefault("config")) is { } file)
-            settings.AddInMemoryCollection(SettingNames.Take(SettingsFile.Read(file), key => $"'{key}' in {file}", (_, _) => false));
+        {
+            var inFile = SettingNames.Take(SettingsFile.Read(file), key => $"'{key}' in {file}", (_, _) => false);
+
+            // A file outlives the first start, so it would replace a lost volume with an empty cluster.
+            if (bool.TryParse(inFile.GetValueOrDefault("bootstrap"), out var bootstraps) && bootstraps) inFile.Remove("bootstrap");
+            settings.AddInMemoryCollection(inFile);
+        }
+
         return settings.AddInMemoryCollection(environment).AddInMemoryCollection(commandLine).Build();
     }
 
@@ -89,9 +96,9 @@ internal static class ReplicaSettings
     }
 
     // The value true in a JSON file arrives as "True".
-    internal static bool IsOn(IConfiguration settings, string name)
+    internal static bool IsOn(IConfiguration settings, string name, bool otherwise = false)
     {
-        if (settings[name] is not { } text) return false;
+        if (settings[name] is not { } text) return otherwise;
         return bool.TryParse(text, out var isOn) ? isOn : throw new FormatException($"{name}: '{text}' is not true or false");
     }
 

@@ -13,9 +13,6 @@ internal sealed record Setting(string Name, string? Value, string Meaning, strin
     /// <summary>True when the setting names a file.</summary>
     public bool IsFile => Value is "FILE";
 
-    /// <summary>True when other accounts must not read the file or the folder.</summary>
-    public bool IsPrivate { get; init; }
-
     /// <summary>True when the replica would use plain text without the setting.</summary>
     public bool IsOfTls => Name.Contains("tls-", StringComparison.Ordinal);
 

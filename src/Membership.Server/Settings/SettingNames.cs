@@ -21,9 +21,6 @@ internal static partial class SettingNames
     private const string Replicas = "replicas";
     private const string ReaderSources = "reader-sources";
 
-    // An empty value must not leave the page unprotected.
-    private const string PageDemandsToken = "page-demands-token";
-
     private static readonly Dictionary<string, string> ByOption = SettingTable.All
         .Where(setting => setting.Option is not null).Select(setting => (setting.Option!, setting.Name))
         .Append(("Registry:CertificateFiles:CertificateFile", "wire-tls-certificate")).Append(("Registry:CertificateFiles:KeyFile", "wire-tls-key"))
@@ -44,7 +41,7 @@ internal static partial class SettingNames
     /// <param name="isVariable">Whether the setting comes from the environment, where container tools write an empty text for a missing
     /// value.</param>
     public static bool IsEmpty(string name, string? value, bool isVariable = false) =>
-        string.IsNullOrEmpty(value) && name != PageDemandsToken && (isVariable || SettingTable.Find(name) is not { IsOfTls: true });
+        string.IsNullOrEmpty(value) && (isVariable || SettingTable.Find(name) is not { IsOfTls: true });
 
     /// <summary>Reads the settings from a file or the environment.</summary>
     /// <param name="given">The content of the file or the environment.</param>

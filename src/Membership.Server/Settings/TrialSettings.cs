@@ -1,3 +1,4 @@
+using Membership.Server.Web;
 using Microsoft.Extensions.Configuration;
 
 namespace Membership.Server.Settings;
@@ -35,16 +36,25 @@ internal static class TrialSettings
         return $"--dev adds these settings to the cluster {cluster}: {added}. {advice}";
     }
 
-    /// <summary>Returns the commands that let the tool <c>membership</c> reach this replica.</summary>
-    public static string Describe(IConfiguration settings)
+    /// <summary>Returns the commands that let the tool <c>membership</c> reach this replica, and a link that signs in to the dashboard.</summary>
+    public static string Describe(IConfiguration settings, PagePlan? page)
     {
         (string Name, string Value)[] variables =
             [("MEMBERSHIP_ENDPOINTS", settings["listen-wire"]!), ("MEMBERSHIP_TOKEN_FILE", Path.GetFullPath(settings["admin-tokens-file"]!))];
-        return string.Join(Environment.NewLine, ["", "Paste these lines into another shell:", "", .. variables.Select(Assign), "membership health", ""]);
+        string[] commands = ["", "Paste these lines into another shell:", "", .. variables.Select(Assign), "membership health", ""];
+        return string.Join(Environment.NewLine, [.. DescribeSignIn(page), .. commands]);
 
         static string Assign((string Name, string Value) variable) => OperatingSystem.IsWindows()
             ? $"$env:{variable.Name} = '{variable.Value.Replace("'", "''", StringComparison.Ordinal)}'"
             : $"export {variable.Name}='{variable.Value.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+    }
+
+    // The output often goes to a log, so it shows only the token that --dev has created.
+    private static string[] DescribeSignIn(PagePlan? page)
+    {
+        if (page?.Tokens?.Admins is not { Tokens: [var token, ..] } file) return [];
+        if (file.FilePath != Path.GetFullPath(Path.Combine(Folder, NewSecrets.TokensFile))) return [];
+        return ["", $"Sign in to the dashboard: http://dev:{Uri.EscapeDataString(token)}@127.0.0.1:{page.Port}/"];
     }
 
     // A cluster that is founded with these settings could pass for the real one, but would be empty.

@@ -17,9 +17,10 @@ internal sealed record PagePlan(int Port, TokenFiles? Tokens)
     {
         if (settings["page"] is not { } text) return null;
         var port = WebPorts.ReadPort("page", text);
-        if (!ReplicaSettings.IsOn(settings, "page-demands-token")) return new(port, null);
-        if (tokens.Readers is null) ReplicaSettings.Require(settings, "admin-tokens-file");
-        return new(port, tokens);
+        if (!ReplicaSettings.IsOn(settings, "page-demands-token", otherwise: true)) return new(port, null);
+        if (tokens.All.Any()) return new(port, tokens);
+        throw new FormatException(
+            "page: the dashboard requires a token. Set admin-tokens-file or read-only-tokens-file, or page-demands-token=false behind an authenticating proxy");
     }
 
     /// <summary>Adds the page.</summary>

@@ -114,7 +114,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: Replica {{ $labels.otel_scope_membership_replica_id }} has {{ $value }} nodes that have not renewed for half their lease.
-          description: Check the path from the machines to the hosts, or extend the leases. These nodes are deleted when the other half has passed.
+          description: List them with 'membership node list --overdue', or under 'Not renewing' in the dashboard. Check the path from the machines to the hosts, or extend the leases. These nodes are deleted when the other half has passed.
 
       - alert: MembershipCertificateExpires
         expr: membership_certificate_remaining_seconds < 604800

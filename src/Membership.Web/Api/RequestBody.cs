@@ -149,11 +149,10 @@ internal sealed class RequestBody(HttpRequest request, ClientLimits limits, Buff
         _ => null,
     };
 
-    // Commands read no parameter of the address. Parameters that do not look like guards may be meant for the application or a proxy.
-    private RequestFault? FindAddressFault() =>
-        request.QueryString.HasValue && request.Query.Keys.FirstOrDefault(name => GuardNames.Of(Encoding.UTF8.GetBytes(name)) != Guard.None) is { } guard
-            ? RequestFault.Argument(guard[..Math.Min(guard.Length, GuardNames.LengthMax)]) with { Problem = "has no effect in the address: send fields in the body" }
-            : null;
+    // Commands read no parameter of the address, so ?dry_run=true must not look as if it worked.
+    private RequestFault? FindAddressFault() => request.QueryString.HasValue && request.Query.Keys.FirstOrDefault() is { } name
+        ? RequestFault.Argument(name[..Math.Min(name.Length, KnownKeys.LengthMax)]) with { Problem = "has no effect in the address: send fields in the body" }
+        : null;
 
     private RegistryAnswer? TryHold(long bytes, Payer? caller)
     {

@@ -77,7 +77,7 @@ internal sealed class Components
 
     // Each answer can have these fields.
     private static JsonObject WithFrame(MessageSchema schema) => schema
-        .Add(Field.IgnoredFields, false).Add(Field.EndPoints, false).Add(Field.ConnectionId, false).Add(Field.RememberedSigner, false).Add(Field.Call, false).ToJson();
+        .Add(Field.EndPoints, false).Add(Field.ConnectionId, false).Add(Field.RememberedSigner, false).Add(Field.Call, false).ToJson();
 
     private JsonNode ExampleOf(JsonNode schema, params string?[] optional)
     {

@@ -10,11 +10,12 @@ internal sealed partial class ClusterPoller(Lazy<MembershipReplica> replica, Tim
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ReadLimit = TimeSpan.FromSeconds(2);
 
-    // After a pause without open pages, the last result is discarded. Otherwise the next page would show old changes as new.
-    private static readonly TimeSpan ForgottenAfter = TimeSpan.FromSeconds(30);
+    // After a pause without open pages, the last result is discarded. Otherwise the next page would show old health as live.
+    private static readonly TimeSpan ForgottenAfter = TimeSpan.FromSeconds(2);
 
     private volatile ClusterView? _latest;
     private long _lastPoll;
+    private long _lastResult;
     private int _isPolling;
 
     /// <summary>The last result; null before the first result. A read starts a new request when the result is older than a second.</summary>
@@ -25,7 +26,7 @@ internal sealed partial class ClusterPoller(Lazy<MembershipReplica> replica, Tim
             var age = TimeProvider.System.GetElapsedTime(Interlocked.Read(ref _lastPoll));
             if (age >= Period && Interlocked.Exchange(ref _isPolling, 1) == 0)
             {
-                if (age >= ForgottenAfter) _latest = null;
+                if (TimeProvider.System.GetElapsedTime(Interlocked.Read(ref _lastResult)) >= ForgottenAfter) _latest = null;
                 _ = PollAsync();
             }
 
@@ -51,6 +52,7 @@ internal sealed partial class ClusterPoller(Lazy<MembershipReplica> replica, Tim
         }
         finally
         {
+            Interlocked.Exchange(ref _lastResult, TimeProvider.System.GetTimestamp());
             Interlocked.Exchange(ref _isPolling, 0);
         }
     }

@@ -41,7 +41,13 @@ internal sealed record RemovalView(
         names.OfNode(removal.Node?.Value ?? 0),
         removal.RemovedAt,
         removal.RefusedFrom,
-        [.. removal.KeyIds.Select(id => new KeyLabel(id, state.Tables.Joins.Keys.TryGetValue(new(network, id), out var key) ? key.Label : ""))]);
+        [.. removal.KeyIds.Select(id => new KeyLabel(id, state.Tables.Joins.Keys.TryGetValue(new(network, id), out var key) ? key.Label : ""))])
+    {
+        Revision = state.Tables.Joins.Removals.TryGetValue(new(network, removal.PublicKey), out var stored) ? stored.Revision : 0,
+    };
+
+    /// <summary>The revision of the removal's audit records.</summary>
+    public ulong Revision { get; init; }
 }
 
 /// <summary>A join key that rejects a removed machine.</summary>

@@ -25,6 +25,12 @@ internal sealed record MemberRow(MemberView Member, IReadOnlyList<NumberView> Nu
 {
     /// <summary>The row's place in the sort order. It stays valid if the member is renamed or leaves.</summary>
     public string? Position { get; init; }
+
+    /// <summary>The time at which an overdue lease lapses, in Unix ms; null for other members.</summary>
+    public long? LapsesAt { get; init; }
+
+    /// <summary>The last renewal of an overdue lease, in Unix ms; null for other members, and when none is recorded.</summary>
+    public long? RenewedAt { get; init; }
 }
 
 /// <summary>A page of members. If they are peers, <paramref name="Subject"/> is the member whose peers they are, or null if it has left.</summary>
@@ -38,7 +44,7 @@ internal sealed class MemberTable(MembershipState state, Viewer viewer, NetworkA
 
     public MemberTableView Read(MemberQuery query)
     {
-        if (query.PeersOf is not { } id) return new(Select(_scan.All(), query, []), null);
+        if (query.PeersOf is not { } id) return new(Select(_scan.CandidatesFor(query.Status), query, []), null);
 
         // This is the view behind list_peers and peer streams, so the dashboard shows what the machine receives.
         var peers = viewer.ViewPeers(new(new NodeId(id)) { Network = network.Id }).Answer;
@@ -84,12 +90,20 @@ internal sealed class MemberTable(MembershipState state, Viewer viewer, NetworkA
         {
             "role" => -(long)member.Role,
             "numbers" => _numbers.Of(member.Node).FirstOrDefault().Number ?? long.MaxValue,
-            "expiry" => member.ExpiresAt ?? long.MaxValue,
-            "status" => member.IsSuspended ? 0 : 1,
+            "expiry" => Math.Min(member.ExpiresAt ?? long.MaxValue, LeaseRankOf(member)),
+            "status" => member switch { { IsOverdue: true } => 0, { IsSuspended: true } => 1, _ => 2 },
             _ => name.Length == 0 ? 1 : 0,
         };
         return new(rank, name, member.Node);
     }
+
+    // A healthy lease sorts between the dates and "never", so that its row does not move at each renewal.
+    private static long LeaseRankOf(ScannedMember member) => member switch
+    {
+        { LeaseEnd: { } end, IsOverdue: true } => end,
+        { LifetimeS: > 0 } => long.MaxValue - 1,
+        _ => long.MaxValue,
+    };
 
     private static int Compare(SortKey one, SortKey other)
     {
@@ -103,7 +117,8 @@ internal sealed class MemberTable(MembershipState state, Viewer viewer, NetworkA
         var member = _scan.Find(node)!.Value;
         var answer = network.Id.IsBackbone ? viewer.ListAllNodes(new(NodeOf(node).PublicKey)).Answer!.Items[0] : viewer.GetMember(network.Id, node).Answer!;
         var connecting = rules.Where(rule => rule.Sight.Includes(member.Tags)).Select(rule => rule.Pair.ToString());
-        return new(MemberView.Of(answer, state.Limits, new(viewer)), _numbers.Of(node), member.ExpiresAt, member.LifetimeS, [.. connecting]);
+        var row = new MemberRow(MemberView.Of(answer, state.Limits, new(viewer)), _numbers.Of(node), member.ExpiresAt, member.LifetimeS, [.. connecting]);
+        return member.IsOverdue ? row with { LapsesAt = member.LeaseEnd, RenewedAt = state.RenewedAt(node) } : row;
     }
 
     private Node NodeOf(NodeId id)

@@ -9,7 +9,7 @@ namespace Membership.Web.Page;
 internal sealed record ListPart<TItem, TCursor>(IEnumerable<TItem> Items, TCursor Next);
 
 /// <summary>The first nodes that a search has found.</summary>
-internal sealed record FoundNodes(IEnumerable<NodeView> Items, bool HasMore);
+internal sealed record FoundNodes(IEnumerable<NodeView> Items, bool HasMore, int Overdue);
 
 /// <summary>The ways into a network, and the first of its removals.</summary>
 internal sealed record JoinsView(

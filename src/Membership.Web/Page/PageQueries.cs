@@ -117,7 +117,8 @@ internal sealed class PageQueries(Lazy<MembershipReplica> replica, TimeProvider 
         var ids = page?.Items.Select(node => node.Address.Node) ?? [];
         if (NodeId.TryParse(wanted.TrimStart('#'), out var id)) ids = ids.Prepend(id);
         var nodes = ids.Distinct().Select(one => viewer.GetNode(one).Answer).OfType<NodeAnswer>();
-        return Json(PageJson.Default.FoundNodes, new(nodes.Select(node => NodeView.Of(node, viewer, state, Now)), HasMore: page?.Next is not null));
+        var views = nodes.Select(node => NodeView.Of(node, viewer, state, Now));
+        return Json(PageJson.Default.FoundNodes, new(views, HasMore: page?.Next is not null, state.OverdueNodes().Count()));
     });
 
     private static NodeSelection SelectionOf(string search) => PublicKey.TryParse(search, out var key) ? new(key) : new(search) { Exact = false };
@@ -152,17 +153,21 @@ internal sealed class PageQueries(Lazy<MembershipReplica> replica, TimeProvider 
     }
 
     private IResult ListAudit(
-        ushort? network, uint? node, string? action, string? actor, long? since, long? until, ulong? before, int? limit) => Read((viewer, _) =>
+        ulong? network, ulong? node, string? action, string? actor, ulong? revision, long? since, long? until, ulong? before, int? limit) => Read((viewer, _) =>
     {
+        if (network > ushort.MaxValue || node > uint.MaxValue) return Json(PageJson.Default.Audit, new([], null));
         var filter = new AuditFilter
         {
-            Network = network is { } id ? new NetworkId(id) : null,
-            Node = node is { } about ? new NodeId(about) : null,
-            Action = string.IsNullOrWhiteSpace(action) ? null : action.Trim(),
+            Network = network is { } id ? new NetworkId((ushort)id) : null,
+            Node = node is { } about ? new NodeId((uint)about) : null,
         };
-        var who = string.IsNullOrWhiteSpace(actor) ? null : actor.Trim();
+        var (what, who) = (action?.Trim() ?? "", actor?.Trim() ?? "");
         bool Selects(AuditEntry entry) =>
-            (who is null || entry.Actor == who) && (since is null || entry.Time >= since) && (until is null || entry.Time < until);
+            entry.Action.Contains(what, StringComparison.OrdinalIgnoreCase)
+            && (who.Length == 0 || entry.Actor == who || entry.Actor.StartsWith($"{who}:", StringComparison.Ordinal))
+            && (revision is null || entry.Revision == revision)
+            && (since is null || entry.Time >= since)
+            && (until is null || entry.Time < until);
 
         // The query fails for the backbone and for node 0, which have no records.
         return viewer.GetLatestAudit(filter, Clamp(limit), before, Selects).Answer is { } page

@@ -26,6 +26,18 @@ export function showCluster(view) {
   shown = view;
 }
 
+// Without a current status, the last one must not pass for it.
+export function showUnknown() {
+  byId("verdict").dataset.state = "unknown";
+  setText(byId("verdict"), "State unknown");
+  if (!shown) return;
+  setText(byId("leadership"), `The state of the cluster is unknown. It was last seen at ${clock(shown.time)}.`);
+  setText(byId("tolerance"), "");
+  for (const value of byId("charts").querySelectorAll("b")) setText(value, "–");
+  const replicas = shown.replicas.map(({ id }) => ({ id, role: "unknown", figures: null, health: null }));
+  keep(byId("replicas"), replicas, replica => replica.id, createReplica, (element, replica) => showReplica(element, replica, shown));
+}
+
 function judge({ leader, readMs, tolerance, self }) {
   if (readMs === null) return ["bad", leader ? `Not serving at replica ${self}: it cannot confirm a read` : "Not serving: no leader is reachable"];
   const failures = tolerance?.failures ?? 0;
@@ -76,7 +88,8 @@ function showReplica(element, replica, view) {
   say("lag", own ? count(own.lag) : "–", own?.lag > 0 ? "warn" : "");
   say("digest", own ? `${own.digest.slice(0, 8)} ${matchText}` : "–", matchClass);
   say("snapshot", !own ? "–" : own.snapshotIndex === 0 ? "none yet" : `${ageOf(own)} at index ${count(own.snapshotIndex)}`);
-  say("health", replica.health.length > 0 ? replica.health.map(problemOf).join(", ") : "Healthy", replica.health.length > 0 ? "bad" : "good");
+  if (!replica.health) say("health", "–");
+  else say("health", replica.health.length > 0 ? replica.health.map(problemOf).join(", ") : "Healthy", replica.health.length > 0 ? "bad" : "good");
 }
 
 const problemOf = code => code.replace(/^room_/, "capacity_").replaceAll("_", " ");

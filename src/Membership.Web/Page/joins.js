@@ -1,5 +1,5 @@
 // The join keys, pending requests and removals of a network.
-import { nodeLink } from "./routes.js";
+import { nodeLink, removalLink } from "./routes.js";
 import { ask, count, make, named, plural } from "./rows.js";
 import { capitalized, dataTable, date, filterBar, note, offsetOf, pager, pill, searchBox, seconds, soft, tagLink } from "./tables.js";
 
@@ -52,12 +52,13 @@ export function removalsPanel({ network, query }) {
     { id: "name", title: "Node", cell: nodeOf },
     { id: "status", title: "Cause", cell: causeOf },
     { id: "date", title: "Date", cell: removal => [removal.removedAt ? date(removal.removedAt) : soft("Unknown")] },
-    { id: "keys", title: "Rejected by join keys", cell: removal => [removal.keys.map(key => named(key.id, key.label)).join(", ")] },
+    { id: "keys", title: "Rejected by join keys", cell: removal => [removal.keys.map(key => named(key.id, key.label)).join(", ") || soft("None")] },
+    { id: "audit", title: "Removed by", cell: removal => [removalLink(removal, "Audit record")] },
     { id: "key", title: "Public key", cell: removal => [make("code", { text: removal.publicKey })] },
   ], removal => removal.publicKey);
   return {
     elements: [
-      hint("A removal blocks a machine from re-enrolling with the join keys it has used. Lift one with", "membership removal lift"),
+      hint("A removal blocks a machine from re-enrolling with the join keys it has used, and plans from readmitting it. Lift one with", "membership removal lift"),
       filters.element, table.element, pages.element,
     ],
     load: (current, signal) => ask(`api/networks/${network}/removals`, { search: current.search, offset: offsetOf(current) }, signal),

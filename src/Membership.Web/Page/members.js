@@ -1,8 +1,8 @@
 // The member table, and one member with its peers.
-import { networkUrl, nodeUrl } from "./routes.js";
-import { ask, count, make, plural, redraw } from "./rows.js";
+import { auditUrl, networkUrl, nodeUrl } from "./routes.js";
+import { ask, count, make, moment, plural, redraw } from "./rows.js";
 import {
-  capitalized, dataTable, date, dropdown, facts, filterBar, note, offsetOf, pager, pill, searchBox, seconds, showOptions, soft, tagLink,
+  capitalized, dataTable, date, dropdown, facts, filterBar, note, offsetOf, pager, pill, searchBox, seconds, showOptions, soft, statusName, tagLink,
 } from "./tables.js";
 
 const nameOf = member => member.name ?? `Node ${member.node}`;
@@ -13,13 +13,20 @@ const numbersOf = ({ numbers }) => numbers.map(({ name, number, isOfNode }) => m
   soft(isOfNode ? `${name} (node) ` : `${name} `),
   number === null ? pill("Invalid", "bad") : make("code", { text: number })));
 
-function expiryOf({ fixedExpiry, lifetimeS }) {
+function expiryOf({ fixedExpiry, lifetimeS, lapsesAt }) {
   if (lifetimeS === 0) return [fixedExpiry ? date(fixedExpiry) : soft("Never")];
   const lease = `${seconds(lifetimeS)} lease`;
+  if (lapsesAt) return [date(Math.min(lapsesAt, fixedExpiry ?? Infinity)), note(lease)];
   return fixedExpiry ? [date(fixedExpiry), note(lease)] : [lease];
 }
 
-const statusOf = ({ member }) => [member.isSuspended ? pill("Suspended", "warn") : pill("Active", "good"), member.isNodeSuspended && note("in all networks")];
+const statusOf = ({ member, lapsesAt, renewedAt }) => [
+  member.isSuspended ? pill("Suspended", "warn") : !lapsesAt && pill("Active", "good"),
+  member.isNodeSuspended && note("in all networks"),
+  lapsesAt && pill("Not renewing", "bad"),
+  lapsesAt && note(renewedAt ? "last renewed" : "no renewal recorded"),
+  renewedAt && note(moment(renewedAt)),
+];
 
 function columnsOf({ network, member: subject }) {
   const urlOf = node => network === 0 ? nodeUrl(node) : networkUrl(network, `members/${node}`);
@@ -60,7 +67,7 @@ export function membersPanel(route) {
     },
     show(summary, query, { table: page, subject }) {
       const tagOptions = summary.tags.filter(({ tag }) => tag !== "*").map(({ tag, members }) => [tag, counted(tag, members)]);
-      const statusOptions = Object.entries(summary.statuses).map(([status, members]) => [status, counted(capitalized(status), members)]);
+      const statusOptions = Object.entries(summary.statuses).map(([status, members]) => [status, counted(capitalized(statusName(status)), members)]);
       showOptions(tags, [["", "All tags"], ...tagOptions], query.tag);
       showOptions(statuses, [["", "Any status"], ...statusOptions], query.status);
       filters.show(plural(page.total, route.member ? "peer" : "member"));
@@ -76,6 +83,7 @@ export function membersPanel(route) {
 
 function explainEmpty(query, subject) {
   if (subject?.member.isSuspended) return "This member is suspended, so it has no peers.";
+  if (query.status === "overdue" && !query.search && !query.tag) return "Every machine with a lease has renewed within half its lifetime.";
   if (query.search || query.tag || query.status) return "No members match these filters.";
   return subject ? "No rule connects this member to another active member." : "This network has no members.";
 }
@@ -102,4 +110,7 @@ function describe(network, row) {
 
 const describeAbsent = ({ network, member }) => make("p", { className: "card empty" },
   `Node #${member} is not a member of this network. `,
-  make("a", { href: networkUrl(network, "removals", { search: `#${member}` }), text: "Look for its removal" }));
+  make("a", { href: networkUrl(network, "removals", { search: `#${member}` }), text: "Look for its removal" }),
+  " or ",
+  make("a", { href: auditUrl({ network, node: member }), text: "its audit records" }),
+  ".");

@@ -5,7 +5,7 @@ import { membersPanel } from "./members.js";
 import { networkUrl, nodeLink, readRoute } from "./routes.js";
 import { ask, byId, count, keep, make, plural, redraw, setText, setTitle, usage } from "./rows.js";
 import { rulesOf, rulesPanel } from "./rules.js";
-import { capitalized, date, facts, pill } from "./tables.js";
+import { capitalized, date, facts, pill, statusName } from "./tables.js";
 
 const tabs = [
   { id: "members", title: "Members", create: membersPanel, total: ({ network }) => network.members, onBackbone: true },
@@ -86,13 +86,15 @@ function anchorScroll() {
 
 function showHeader(summary) {
   const { network, statuses } = summary;
+  const urlOf = status => networkUrl(network.id, "members", { status, sort: status === "overdue" && "expiry" });
   const shortcut = (status, tone) => statuses[status] > 0
-    && make("a", { className: `pill ${tone}`, href: networkUrl(network.id, "members", { status }), text: `${count(statuses[status])} ${status}` });
+    && make("a", { className: `pill ${tone}`, href: urlOf(status), text: `${count(statuses[status])} ${statusName(status)}` });
   setTitle({ view: `${view.tab.title} – ${network.name}` });
   setText(byId("network-problem"), "");
   setText(byId("network-title"), network.name);
   setText(byId("network-description"), network.id === 0 ? "Every registered node is a member of the backbone." : network.description);
-  redraw(byId("network-badges"), pill(`#${network.id}`), shortcut("active", "good"), shortcut("suspended", "warn"), shortcut("expiring", "soft"));
+  redraw(byId("network-badges"), pill(`#${network.id}`),
+    shortcut("active", "good"), shortcut("overdue", "bad"), shortcut("suspended", "warn"), shortcut("expiring", "soft"));
   keep(byId("tabs"), tabsOf(network.id), tab => tab.id,
     tab => make("a", { href: networkUrl(network.id, tab.id) }, `${tab.title} `, make("span", { className: "total" })),
     (link, tab) => {

@@ -1,38 +1,45 @@
 // Finds a node by its id, its external id or its key, and shows its networks and invites.
-import { networkLink } from "./routes.js";
-import { ask, byId, count, duration, listOf, make, moment, named, setText } from "./rows.js";
+import { networkLink, nodeSearchUrl, removalLink } from "./routes.js";
+import { ask, byId, count, duration, listOf, make, moment, named, plural, redraw, setText } from "./rows.js";
 
 const form = byId("node-search");
 const invitation = byId("node-result").textContent;
+let search = "";
 let turn = 0;
 
-export function findNode(id) {
-  form.elements.wanted.value = `#${id}`;
-  form.requestSubmit();
+export function findNodes(text) {
+  search = form.elements.wanted.value = text;
 }
 
-export const refreshNodes = () => form.requestSubmit();
-
-form.addEventListener("submit", async event => {
+form.addEventListener("submit", event => {
   event.preventDefault();
-  const [mine, search] = [++turn, form.elements.wanted.value.trim()];
+  const url = nodeSearchUrl(form.elements.wanted.value.trim());
+  if (url === location.hash) dispatchEvent(new Event("querychange"));
+  else location.hash = url;
+});
+
+export async function refreshNodes() {
+  const mine = ++turn;
   try {
-    const { items, hasMore } = await ask("api/nodes", { search });
+    const { items, hasMore, overdue } = await ask("api/nodes", { search });
     if (mine !== turn) return;
-    byId("node-list").replaceChildren(...items.map(createNode));
+    redraw(byId("node-list"), ...items.map(createNode));
+    byId("overdue").hidden = overdue === 0;
+    setText(byId("overdue"), `${plural(overdue, "machine")} not renewing`);
     setText(byId("node-result"), search === "" ? invitation
       : items.length === 0 ? "No node has this id, external id or public key. The search needs an exact match."
       : `${items.length} node${items.length === 1 ? "" : "s"}${hasMore ? ", and there are more" : ""}.`);
   } catch (problem) {
     if (mine === turn) setText(byId("node-result"), `Request failed: ${problem.message}.`);
+    throw problem;
   }
-});
+}
 
 function createNode(node) {
   const networks = node.networks.map(one =>
     [networkLink(one.network, one.name, `members/${node.id}`), one.isSuspended ? `${one.role}, suspended` : one.role, one.tags.join(", ") || "–"]);
   const removals = node.removals.map(one =>
-    [networkLink(one.network, one.networkName, "removals", { search: one.publicKey }), one.cause, one.removedAt ? moment(one.removedAt) : "unknown"]);
+    [networkLink(one.network, one.networkName, "removals", { search: one.publicKey }), removalLink(one, one.cause), dateOf(one)]);
   const invites = node.invites.map(one => [named(one.network, one.name), named(one.inviter, one.inviterName), duration(one.left)]);
   const requests = node.requests.map(one => [named(one.network, one.networkName), moment(one.createdAt)]);
   return make("li", {},
@@ -45,6 +52,8 @@ function createNode(node) {
     listOf("Invites of the node", ["Invited to", "By", "Time left"], invites, "No pending invites."),
     listOf("Join requests of the node", ["Requested to join", "Since"], requests, "No pending join requests."));
 }
+
+const dateOf = removal => removal.removedAt ? moment(removal.removedAt) : "unknown";
 
 const endOf = node => (node.lifetimeS > 0 ? ` · ephemeral, ${duration(node.lifetimeS * 1000)} lease` : "")
   + (node.renewedAt ? ` · renewed ${moment(node.renewedAt)}` : "")

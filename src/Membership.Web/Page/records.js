@@ -1,30 +1,35 @@
 // Shows new events and the audit trail.
-import { ask, byId, clock, keep, make, moment } from "./rows.js";
+import { ask, byId, clock, keep, make, moment, plural } from "./rows.js";
 
 const eventsMax = 200;
-let held = [];
 let paused = false;
 let waiting = [];
+let dropped = 0;
 
 export function showEvents(events) {
-  if (paused) waiting = [...waiting, ...events].slice(-eventsMax);
-  else add(events.map(event => createRecord(event, clock)));
+  show(events.map(event => createRecord(event, clock)));
 }
 
 export function showGone({ from, to }) {
-  showEvents([]);
-  const isFirst = byId("event-list").children.length === 0;
+  const isFirst = byId("event-list").children.length + waiting.length === 0;
   const text = isFirst ? `The list begins after revision ${to}. The audit trail has earlier changes.` : `Revisions ${from} to ${to} are skipped.`;
-  if (!paused) add([make("li", { className: isFirst ? "soft" : "warn", text })]);
+  show([make("li", { className: isFirst ? "soft" : "warn", text })]);
+}
+
+// One place in the list stays free for the note about the dropped entries.
+function show(elements) {
+  if (!paused) return add(elements);
+  waiting.push(...elements);
+  dropped += waiting.splice(0, waiting.length - (eventsMax - 1)).length;
 }
 
 byId("pause").addEventListener("click", () => {
   paused = !paused;
   byId("pause").setAttribute("aria-pressed", paused);
   if (paused) return;
-  held = waiting;
-  waiting = [];
-  showEvents(held);
+  const text = `At least ${plural(dropped, "earlier event")} from the pause cannot be shown. The audit trail has them.`;
+  add(dropped > 0 ? [make("li", { className: "warn", text }), ...waiting] : waiting);
+  [waiting, dropped] = [[], 0];
 });
 
 function add(elements) {
@@ -34,10 +39,17 @@ function add(elements) {
   byId("events-none").hidden = list.children.length > 0;
 }
 
+function textOf(key, value) {
+  if (key === "expires_at") return value > 0 ? moment(value * 1000) : "never";
+  if (value === 0 && ["old_owner", "new_owner", "creator_node_id"].includes(key)) return "registry";
+  if (Array.isArray(value)) return `[${value.join(", ")}]`;
+  return value === "" ? '""' : value;
+}
+
 function createRecord(record, timeOf) {
   const nameOf = key => record.names[key] ? ` (${record.names[key]})` : "";
   const attributes = Object.entries(record.attributes)
-    .map(([key, value]) => `${key} ${Array.isArray(value) ? `[${value.join(", ")}]` : value === "" ? '""' : value}${nameOf(key)}`);
+    .map(([key, value]) => `${key} ${textOf(key, value)}${nameOf(key)}`);
   return make("li", { className: "fresh" },
     make("time", { text: timeOf(record.time), datetime: new Date(record.time).toISOString() }),
     make("b", { text: record.action }), ` by ${record.actor}${nameOf("actor")}${record.actor.startsWith(record.actorRole) ? "" : ` as ${record.actorRole}`}, revision ${record.revision}`,
@@ -47,6 +59,8 @@ function createRecord(record, timeOf) {
 // The audit trail.
 
 const pageSize = 50;
+const textFilters = ["network", "node", "revision", "action", "actor"];
+let parameters = {};
 let found = [];
 let next = null;
 let turn = 0;
@@ -65,16 +79,27 @@ for (const action of [
 const form = byId("audit-search");
 form.addEventListener("submit", event => {
   event.preventDefault();
+
+  // "Older records" continues this search, whatever is typed afterwards.
+  const words = Object.fromEntries(textFilters.map(name => [name, form.elements[name].value.trim()]));
+  parameters = { ...words, since: timeIn("since"), until: timeIn("until") };
   found = [];
   next = null;
   look();
 });
 byId("audit-more").addEventListener("click", look);
 
-export const searchAudit = () => form.requestSubmit();
+// Filters from a link replace those of the form.
+export function searchAudit(filters = null) {
+  if (filters) {
+    form.reset();
+    for (const name of textFilters) form.elements[name].value = filters[name] ?? "";
+  }
+  form.requestSubmit();
+}
 
 export function resetRecords() {
-  waiting = [];
+  [waiting, dropped] = [[], 0];
   byId("event-list").replaceChildren();
   byId("events-none").hidden = false;
   byId("audit-list").replaceChildren();
@@ -86,8 +111,6 @@ const timeIn = name => form.elements[name].value ? new Date(form.elements[name].
 // An answer searches a limited number of records, so a rare record takes several requests.
 async function look() {
   const mine = ++turn;
-  const words = Object.fromEntries(["network", "node", "action", "actor"].map(name => [name, form.elements[name].value.trim()]));
-  const parameters = { ...words, since: timeIn("since"), until: timeIn("until") };
   const wanted = found.length + pageSize;
   try {
     do {
@@ -97,7 +120,7 @@ async function look() {
     } while (next !== null && found.length < wanted);
     byId("audit-result").textContent = `${found.length} record${found.length === 1 ? "" : "s"}${next === null ? "" : ", and there are more"}.`;
     const isFiltered = Object.values(parameters).some(Boolean);
-    const reason = found.length > 0 ? "" : isFiltered ? "No records match these filters. " : "Nothing had changed yet. ";
+    const reason = found.length > 0 ? "" : isFiltered ? "No records match these filters, or the trail no longer has them. " : "Nothing had changed yet. ";
     byId("audit-note").textContent = `${reason}This is the trail at ${clock(Date.now())}. Search again for newer records.`;
   } catch (problem) {
     byId("audit-result").textContent = `Request failed: ${problem.message}.`;

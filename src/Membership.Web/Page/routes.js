@@ -17,6 +17,13 @@ export const networkUrl = (id, tab = "", query = {}) => withQuery(`#/networks/${
 
 export const nodeUrl = id => `#/nodes/${id}`;
 
+export const nodeSearchUrl = search => withQuery("#nodes", { search });
+
+export const auditUrl = filters => withQuery("#audit", filters);
+
+// A removal from before state version 12 may not know its revision.
+export const removalLink = ({ node, revision }, text) => make("a", { href: auditUrl({ node, revision }), text });
+
 export const nodeLink = (id, name) => make("a", { href: nodeUrl(id), text: named(id, name) });
 
 export const networkLink = (id, name, tab, query) => make("a", { href: networkUrl(id, tab, query), text: named(id, name) });

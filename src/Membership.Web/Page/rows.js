@@ -75,9 +75,12 @@ export const listOf = (caption, columns, rows, none) => rows.length === 0
 
 export const named = (id, name) => name ? `${name} #${id}` : `#${id}`;
 
+// A browser refuses to fetch a relative address if the page's own address has a password.
+export const addressOf = path => new URL(path, location.origin + location.pathname);
+
 export async function ask(path, parameters = {}, signal = null) {
   const query = new URLSearchParams(Object.entries(parameters).filter(([, value]) => value !== null && value !== undefined && value !== ""));
-  const answer = await fetch(`${path}?${query}`, { signal });
+  const answer = await fetch(addressOf(`${path}?${query}`), { signal });
   if (!answer.ok) throw Object.assign(new Error(`${path} returned status ${answer.status}`), { status: answer.status });
   return answer.json();
 }

@@ -16,6 +16,8 @@ export const date = time => make("time", { datetime: new Date(time).toISOString(
 
 export const seconds = value => duration(value * 1000);
 
+export const statusName = status => status === "overdue" ? "not renewing" : status;
+
 export const tagName = tag => tag === "*" ? "Everyone" : tag;
 
 export function tagLink(network, tag) {

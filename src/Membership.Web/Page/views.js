@@ -1,7 +1,8 @@
 // Switches between the overview and a network, and keeps the visible one up to date.
 import { closeNetwork, loadNetwork, openNetwork } from "./network.js";
 import { refreshLists } from "./networks.js";
-import { findNode } from "./nodes.js";
+import { findNodes, refreshNodes } from "./nodes.js";
+import { searchAudit } from "./records.js";
 import { readRoute } from "./routes.js";
 import { byId } from "./rows.js";
 
@@ -23,10 +24,12 @@ let loadingSince = Infinity;
 
 export const isViewBehind = () => hasFailed || Date.now() - Math.min(waitingSince, loadingSince) >= delayMax;
 
+const loadOverview = () => Promise.all([refreshLists(), refreshNodes()]).then(() => true, () => false);
+
 async function load(isLive) {
   loadingSince = Math.min(loadingSince, waitingSince, Date.now());
   waitingSince = Infinity;
-  const succeeded = await (network === undefined ? refreshLists().then(() => true, () => false) : loadNetwork({ isLive }));
+  const succeeded = await (network === undefined ? loadOverview() : loadNetwork({ isLive }));
   loadingSince = Infinity;
   hasFailed = !succeeded;
   return succeeded;
@@ -89,9 +92,10 @@ export async function navigate() {
   if (!isOverview && mine === entry) scrollTo(0, scrollPositions.get(entry) ?? 0);
 }
 
-function showOverview({ path, node }) {
+function showOverview({ path, node, query }) {
   closeNetwork();
-  if (node) findNode(node);
+  if (node || path === "#nodes") findNodes(node ? `#${node}` : query.search ?? "");
+  if (path === "#audit" && Object.keys(query).length > 0) searchAudit(query);
   const section = byId(node ? "nodes" : path.slice(1));
   section?.focus();
   section?.scrollIntoView();

@@ -101,4 +101,7 @@ internal static class StateVersions
 
     /// <summary>Adds the event <c>cluster.held_records_changed</c>.</summary>
     public const uint HeldRecordEvents = 14;
+
+    /// <summary>Records the kick or the expiry of a member that has used no join key, so that no plan undoes it.</summary>
+    public const uint KeylessRemovals = 14;
 }

@@ -36,6 +36,9 @@ public sealed record NodeSelection
     /// <summary>False to ignore the case of ASCII letters in <see cref="ExternalId"/>, as for email addresses. Default true.</summary>
     public bool Exact { get; init; } = true;
 
+    /// <summary>True to select only the nodes that have not renewed their lease for half its lifetime.</summary>
+    public bool LeaseOverdue { get; init; }
+
     internal bool Selects(string externalId) =>
         ExternalId is null || externalId == ExternalId || (!Exact && ExternalIdFolding.Fold(externalId) == ExternalIdFolding.Fold(ExternalId));
 }

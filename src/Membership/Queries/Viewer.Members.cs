@@ -163,6 +163,7 @@ public sealed partial class Viewer
         foreach (var (id, node) in CandidatesOf(selection, FirstAfter(after?.Node)))
         {
             if (selection?.Selects(node.ExternalId) is false || _state.Tables.Ends.IsExpired(id)) continue;
+            if (selection is { LeaseOverdue: true } && !(_state.Tables.Ends.Nodes.TryGetValue(id, out var lease) && _state.IsOverdue(lease))) continue;
             var end = DateOf(_state.Tables.Ends.EndOf(id));
             var answer = new MemberAnswer(new(NetworkId.Backbone, id), Role.None, [], node.TaskExec, node.RegisteredAt) { ExpiresAt = end };
             if (_state.Tables.IsSuspended(id)) answer = answer with { IsSuspended = true, IsNodeSuspended = true };
@@ -188,6 +189,13 @@ public sealed partial class Viewer
             {
                 if (found.Hash != from.Hash) break;
                 if (nodes.TryGetValue(found.Node, out var node)) yield return new(found.Node, node);
+            }
+        }
+        else if (selection is { LeaseOverdue: true })
+        {
+            foreach (var id in _state.OverdueNodes(first))
+            {
+                if (nodes.TryGetValue(id, out var node)) yield return new(id, node);
             }
         }
         else

@@ -37,6 +37,7 @@ internal sealed partial class Draft
         joins.Removals = joins.Removals.Set(key, removal, _mark);
         joins.RemovalsByAge = joins.RemovalsByAge.Set(RemovalAgeKey.Of(key, removal), default, _mark);
         if (removal.Cause == RemovalCause.Suspended) joins.SuspendedPairs = joins.SuspendedPairs.Set(PairAndNetwork.Of(key), default, _mark);
+        if (removal.IsKeyless) joins.KeylessPairs = joins.KeylessPairs.Set(PairAndNetwork.Of(key), default, _mark);
     }
 
     /// <summary>Stores a removal, and forgets the oldest one of a full group. Forgetting gives a machine no more than a new key pair does.</summary>
@@ -59,6 +60,7 @@ internal sealed partial class Draft
         joins.Removals = joins.Removals.Remove(key, _mark);
         joins.RemovalsByAge = joins.RemovalsByAge.Remove(RemovalAgeKey.Of(key, removal), _mark);
         if (removal.Cause == RemovalCause.Suspended) joins.SuspendedPairs = joins.SuspendedPairs.Remove(PairAndNetwork.Of(key), _mark);
+        if (removal.IsKeyless) joins.KeylessPairs = joins.KeylessPairs.Remove(PairAndNetwork.Of(key), _mark);
         return removal;
     }
 

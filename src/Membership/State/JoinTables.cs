@@ -34,6 +34,9 @@ internal struct JoinTables
 
     /// <summary>The removals with the cause <see cref="RemovalCause.Suspended"/>. Such a node need not have used a join key that names the network.</summary>
     public OrderedMap<PairAndNetwork, Present> SuspendedPairs;
+
+    /// <summary>The removals that are <see cref="Removal.IsKeyless"/>.</summary>
+    public OrderedMap<PairAndNetwork, Present> KeylessPairs;
 }
 
 /// <summary>Orders key pairs by the join key that remembers them.</summary>

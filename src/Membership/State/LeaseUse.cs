@@ -16,11 +16,29 @@ internal static class LeaseUse
         {
             if (end.LifetimeS == 0 || end.Earlier <= state.Tables.Ends.Now) continue;
             all++;
-            if (2 * UsedMs(state, end) > end.LifetimeS * 1000L) overdue++;
+            if (IsHalfUsed(state, end)) overdue++;
         }
 
         return (all, overdue);
     }
+
+    /// <summary>Returns true for a live lease that has not been renewed for half its lifetime, even if an outage has paused it since.</summary>
+    public static bool IsOverdue(this MembershipState state, in StoredNodeExpiry end)
+    {
+        if (end.LifetimeS == 0 || end.Earlier <= state.Tables.Ends.Now) return false;
+        return IsHalfUsed(state, end) || (end.RenewedAt > 0 && 2 * (state.ClusterTime - end.RenewedAt) > end.LifetimeS * 1000L);
+    }
+
+    /// <summary>Returns the nodes with an overdue lease in the order of their ids, in one pass over the expiries.</summary>
+    public static IEnumerable<NodeId> OverdueNodes(this MembershipState state, NodeId first = default)
+    {
+        foreach (var (node, end) in state.Tables.Ends.Nodes.From(first))
+        {
+            if (state.IsOverdue(end)) yield return node;
+        }
+    }
+
+    private static bool IsHalfUsed(MembershipState state, in StoredNodeExpiry end) => 2 * UsedMs(state, end) > end.LifetimeS * 1000L;
 
     // Since state version 9, a stored lease includes the rest of the grace period.
     private static long UsedMs(MembershipState state, in StoredNodeExpiry end)

@@ -26,12 +26,16 @@ internal sealed record Removal(RemovalCause Cause, NodeId Node, long At, ulong R
     /// <summary>True when another caller has removed the machine.</summary>
     public bool IsByCaller => Cause >= RemovalCause.Kicked;
 
+    /// <summary>True for the kick or expiry of a member that has used no join key. Only plans heed such a record, and it ends with its node.</summary>
+    public bool IsKeyless => Keys.IsEmpty && Cause is RemovalCause.Kicked or RemovalCause.Expired;
+
     /// <summary>The time from which all keys of the record refuse the pair.</summary>
     public long End => IsByCaller ? 0 : Math.Min(MemberEnd, NodeEnd);
 
     /// <summary>The group in which the record counts towards a limit.</summary>
     public RemovalGroup Group => this switch
     {
+        { IsKeyless: true } => IsByCaller ? RemovalGroup.KeylessByCaller : RemovalGroup.KeylessOther,
         { IsByCaller: true } => RemovalGroup.ByCaller,
         { Cause: RemovalCause.None, End: ExpiryTables.Never } => RemovalGroup.OnlyKeys,
         _ => RemovalGroup.Other,
@@ -50,6 +54,8 @@ internal enum RemovalGroup : byte
     OnlyKeys,
     Other,
     ByCaller,
+    KeylessOther,
+    KeylessByCaller,
 }
 
 /// <summary>Orders removals by network, and then by key pair.</summary>

@@ -105,7 +105,8 @@ public sealed class NetworkTests(RunningCluster cluster)
         var shown = await cluster.RunAsync($"network policy {network}");
         Assert.Equal(("7", "80,443", "for two words"), (shown.Value("max_members"), shown.Value("allowed_ports"), shown.Value("description")));
 
-        var document = (await cluster.RunAsync($"network policy {network} --allowed-ports", "", "-o", "json")).Document();
+        (await cluster.RunAsync($"network policy {network} --allowed-ports", ",")).Failed(ExitCode.WrongArgument, "wrong_argument");
+        var document = (await cluster.RunAsync($"network policy {network} --allowed-ports all -o json")).Document();
         Assert.Equal(7, document.GetProperty("max_members").GetInt32());
         Assert.Equal(0, document.GetProperty("allowed_ports").GetArrayLength());
         document = (await cluster.RunAsync($"network policy {network} -o json")).Document();

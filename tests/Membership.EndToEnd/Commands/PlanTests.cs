@@ -165,7 +165,9 @@ public sealed class PlanTests(RunningCluster cluster) : IClassFixture<RunningClu
 
         (await cluster.Client.KickMemberAsync(network, guest.Id)).Require();
 
-        (await cluster.RunAsync($"apply {file} --yes --plan {id}")).Failed(ExitCode.Refused, "condition_failed");
+        var applied = await cluster.RunAsync($"apply {file} --yes --plan {id}");
+        Assert.Contains($"node {guest.Id} stays out (kicked", applied.Output + applied.Error, StringComparison.Ordinal);
+        Assert.Equal(Code.NotAMember, (await cluster.Client.GetMemberRoleAsync(network, guest.Id)).Code);
     }
 
     [Theory]

@@ -30,7 +30,15 @@ public sealed partial class ProfileTests(RunningCluster cluster)
         settings["MEMBERSHIP_PROFILE"] = "silent";
         (await Tool.RunAsync(settings, "node", "list", "--profile", "test")).Succeeded();
         settings["MEMBERSHIP_ENDPOINTS"] = cluster.EndPoints;
+        var conflict = (await Tool.RunAsync(settings, "node", "list")).Failed(ExitCode.WrongArgument, "wrong_argument");
+        Assert.Contains("unset MEMBERSHIP_ENDPOINTS or MEMBERSHIP_PROFILE", conflict.Error, StringComparison.Ordinal);
+
+        // The same endpoints in another order are no conflict.
+        settings["MEMBERSHIP_PROFILE"] = "test";
+        settings["MEMBERSHIP_ENDPOINTS"] = string.Join(", ", cluster.EndPoints.Split(',').Reverse());
+        settings["MEMBERSHIP_TOKEN"] = "wrong";
         (await Tool.RunAsync(settings, "node", "list")).Failed(ExitCode.Refused, "admin_token_invalid");
+        settings["MEMBERSHIP_TOKEN"] = "";
         settings["MEMBERSHIP_TOKEN_FILE"] = cluster.TokenFile;
         (await Tool.RunAsync(settings, "node", "list")).Succeeded();
         settings["MEMBERSHIP_PROFILE"] = "";

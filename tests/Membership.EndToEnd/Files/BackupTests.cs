@@ -30,7 +30,7 @@ public sealed class BackupTests(RunningCluster cluster)
         Assert.Contains("kicked", first.Output, StringComparison.Ordinal);
         Assert.Contains($"issuer new instead of {RunningCluster.ClusterId}", $"{second.GetProperty("peers")}", StringComparison.Ordinal);
         (await RestoreAsync("b", "new")).Failed(ExitCode.FileFailed, "folder_not_empty");
-        (await RestoreAsync("c", RunningCluster.ClusterId)).Failed(ExitCode.NotConfirmed, "not_confirmed");
+        (await RestoreAsync("c", RunningCluster.ClusterId, "--yes")).Failed(ExitCode.WrongArgument, "wrong_argument");
         (await RestoreAsync("c", "NOT AN ID")).Failed(ExitCode.WrongArgument, "wrong_argument");
         (await RestoreAsync("d", "new")).Failed(ExitCode.WrongArgument, "wrong_argument");
         (await RestoreAsync("c", "new")).Succeeded();

@@ -81,9 +81,20 @@ public sealed class LostQuorumTests(ITestOutputHelper output)
         string[] others = ["b", "c"];
         foreach (var other in others) replicas.Wipe(other);
 
-        var recovered = await Tool.RunAsync(
-            "recover", "--force-new-cluster", "--data", replicas.DataOf("a"), "--cluster-id", "new",
-            "--replicas", replicas.ListOf(replicas.Ids), "--yes", "-o", "json");
+        string[] target = ["--cluster-id", "new", "--replicas", replicas.ListOf(replicas.Ids), "--yes", "-o", "json"];
+        string[] recover = ["recover", "--force-new-cluster", "--data", replicas.DataOf("a"), .. target];
+        (await Tool.RunAsync(recover)).Succeeded();
+        var recovered = await Tool.RunAsync(recover);
+
+        // Only the seed file may keep the id. The others could as well come from the cluster after it has issued ids.
+        var replayed = replicas.DataOf("replayed");
+        (await Tool.RunAsync("replay", replicas.DataOf("a"), "--out", replayed)).Succeeded();
+        foreach (var file in Directory.GetFiles(Path.Combine(replicas.DataOf("a"), "snapshots")).Where(path => new FileInfo(path).Length > 0).Append(replayed))
+        {
+            var restore = await Tool.RunAsync(["snapshot", "restore", file, "--data", replicas.DataOf("b"), "--replica-id", "b", .. target]);
+            Assert.Contains("needs a new id", restore.Failed(ExitCode.WrongArgument, "wrong_argument").Error, StringComparison.Ordinal);
+        }
+
         var next = recovered.Document().GetProperty("next").EnumerateArray().Select(line => line.GetString()!).ToList();
         foreach (var other in others)
         {

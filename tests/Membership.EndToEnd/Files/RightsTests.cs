@@ -1,8 +1,10 @@
 using System.Runtime.Versioning;
 using Membership.EndToEnd.Infrastructure;
+using Membership.Protocol.Tokens;
+using Membership.Registry;
+using Membership.Replication.Certificates;
 using Membership.Replication.Peers;
-using Membership.Server.Settings;
-using Microsoft.Extensions.Configuration;
+using Membership.Server.Commands;
 using Xunit;
 
 namespace Membership.EndToEnd.Files;
@@ -35,16 +37,36 @@ public sealed class RightsTests(RunningCluster cluster) : IDisposable
     }
 
     [FactNeeding(Needs.Unix)]
-    public void Warns_about_a_secret_that_all_accounts_can_read()
+    public void Every_credential_file_is_refused_exactly_when_all_accounts_can_reach_it()
     {
-        var secret = In("secret");
-        File.WriteAllText(secret, "x");
-        var settings = new ConfigurationBuilder().AddInMemoryCollection([new("secret-file", secret)]).Build();
-        File.SetUnixFileMode(secret, UnixFileMode.UserRead | UnixFileMode.GroupRead | UnixFileMode.OtherRead);
-        Assert.StartsWith(
-            $"secret-file: every account of this machine can use '{secret}'", Assert.Single(SecretFiles.FindOpen(settings)), StringComparison.Ordinal);
-        File.SetUnixFileMode(secret, UnixFileMode.UserRead | UnixFileMode.GroupRead);
-        Assert.Empty(SecretFiles.FindOpen(settings));
+        const UnixFileMode Own = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+        Assert.Equal(0, InitCommand.Run([_folder.FullName, "ops", "a=127.0.0.1"]));
+        File.SetUnixFileMode(In("tls"), Own | UnixFileMode.OtherExecute);
+        File.CreateSymbolicLink(In("link"), "secret");
+        (string File, Action Load)[] loaders =
+        [
+            (In("secret"), () => ClusterSecret.Load(In("secret")).Dispose()),
+            (In("secret"), () => ClusterSecret.Load(In("link")).Dispose()),
+            (In("tokens"), () => _ = new AdminTokensFile(In("tokens"))),
+            (In("tls/a.key"), () => _ = new CertificateFiles(In("tls/a.pem"), In("tls/a.key"))),
+            (In("tls/a.key"), () => ReplicaTls.FromPemFiles(In("tls/a.pem"), In("tls/a.key"), In("tls/ca.pem"))),
+        ];
+
+        // The temporary folder is itself private on macOS.
+        var canBeReached = File.GetUnixFileMode(Path.GetTempPath()).HasFlag(UnixFileMode.OtherExecute);
+        var cases =
+            from loader in loaders
+            from ofFolder in new[] { UnixFileMode.GroupExecute, UnixFileMode.OtherExecute }
+            from ofFile in new[] { UnixFileMode.GroupRead, UnixFileMode.OtherRead, UnixFileMode.OtherWrite }
+            select (loader.File, loader.Load, ofFolder, ofFile);
+        foreach (var (file, load, ofFolder, ofFile) in cases)
+        {
+            File.SetUnixFileMode(_folder.FullName, Own | ofFolder);
+            File.SetUnixFileMode(file, Own | ofFile);
+            var isOpen = canBeReached && ofFolder == UnixFileMode.OtherExecute && ofFile != UnixFileMode.GroupRead;
+            if (isOpen) Assert.EndsWith($"chmod o= '{file}'", Assert.Throws<IOException>(load).Message, StringComparison.Ordinal);
+            else load();
+        }
     }
 
     private string In(string name) => Path.Combine(_folder.FullName, name);

@@ -81,7 +81,7 @@ public sealed class PageServingTests(RunningCluster cluster) : IDisposable
         using var answer = await AskAsync(address, RunningCluster.AdminToken);
         Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
         await cluster.Replicas.LoggedAsync(RunningCluster.Guarded, "The dashboard rejected a password");
-        Assert.Contains("every account of this machine can read it", cluster.Replicas.LogOf("a"), StringComparison.Ordinal);
+        Assert.Contains("it requires no token", cluster.Replicas.LogOf("a"), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -31,6 +31,20 @@ public sealed class InitCommandTests : IDisposable
         Assert.True(certificate.MatchesHostname(certified));
     }
 
+    [Theory]
+    [InlineData("""{"bootstrap":true}""")]
+    [InlineData("""{"Membership":{"Bootstrap":true}}""")]
+    public void A_settings_file_never_creates_a_cluster(string former)
+    {
+        Assert.Equal(0, InitCommand.Run([_folder.FullName, "ops", "a=10.0.0.1"]));
+        Assert.DoesNotContain("bootstrap", File.ReadAllText(In("a.json")), StringComparison.OrdinalIgnoreCase);
+
+        File.WriteAllText(In("a.json"), former);
+        var none = new ConfigurationBuilder().Build();
+        Assert.DoesNotContain(ReplicaSettings.Collect(["--config", In("a.json")], none).AsEnumerable(), setting => setting.Key != "config");
+        Assert.Equal("true", ReplicaSettings.Collect(["--config", In("a.json"), "--bootstrap"], none)["bootstrap"]);
+    }
+
     [Fact]
     public void A_replica_named_ca_does_not_get_the_key_of_the_authority()
     {

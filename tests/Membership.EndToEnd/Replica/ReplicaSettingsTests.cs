@@ -39,10 +39,10 @@ public sealed partial class ReplicaSettingsTests : IDisposable
     public void File_accepts_only_known_names_and_arguments_have_priority()
     {
         var file = Path.Combine(_folder.FullName, "settings.json");
-        File.WriteAllText(file, """{ "id": "a", "bootstrap": true, "data": "there" }""");
+        File.WriteAllText(file, """{ "id": "a", "reader": true, "data": "there" }""");
         var settings = ReplicaSettings.Collect(["--config", file, "--data", "here", "--page-demands-token"], Variables());
         Assert.Equal(("a", "here"), (settings["id"], settings["data"]));
-        Assert.True(ReplicaSettings.IsOn(settings, "bootstrap"));
+        Assert.True(ReplicaSettings.IsOn(settings, "reader"));
         Assert.True(ReplicaSettings.IsOn(settings, "page-demands-token"));
         Assert.False(ReplicaSettings.IsOn(settings, "insecure-plaintext"));
 
@@ -127,9 +127,8 @@ public sealed partial class ReplicaSettingsTests : IDisposable
     }
 
     [Theory]
-    [InlineData("")]
-    [InlineData("1")]
-    [InlineData("yes")]
+    [InlineData("0")]
+    [InlineData("no")]
     public void Invalid_flag_does_not_open_the_page(string word)
     {
         var settings = ReplicaSettings.Collect(["--page", "8080", $"--page-demands-token={word}"], Variables());

@@ -21,7 +21,7 @@ public sealed class UnusualStateTests
     {
         const int Levels = 5000;
         var rules = new string('[', Levels) + new string(']', Levels);
-        using var imported = Imported.Of(FileWithPolicy($$"""{"version":1,"rules":{{rules}}}"""));
+        using var imported = Imported.WithWiderAccess(FileWithPolicy($$"""{"version":1,"rules":{{rules}}}"""));
         Assert.Equal("1 member", imported.Members(1));
         Assert.Contains("expr_policy_dropped network 1", imported.ShortNotes);
     }
@@ -47,7 +47,7 @@ public sealed class UnusualStateTests
     [Fact]
     public void A_list_without_valid_ports_is_reported_as_allowing_all_ports()
     {
-        using var imported = Imported.Of(new OldState().Node(1).Network(3, [1], """{"policy":{"allowed_ports":[0]}}"""));
+        using var imported = Imported.WithWiderAccess(new OldState().Node(1).Network(3, [1], """{"policy":{"allowed_ports":[0]}}"""));
         Assert.Empty(imported.Network(3).Policy.AllowedPorts);
         Assert.Contains("all ports are allowed", Assert.Single(imported.Notes).Text, StringComparison.Ordinal);
     }

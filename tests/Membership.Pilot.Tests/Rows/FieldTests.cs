@@ -101,15 +101,6 @@ public sealed class FieldTests
     }
 
     [Fact]
-    public void Keys_that_expire_are_named()
-    {
-        using var imported = Imported.Of(new OldState()
-            .Node(1, """{"key_expires":"2027-01-01T00:00:00Z"}""").Node(2).Node(3, $$"""{"key_expires":"{{InSummer}}"}"""));
-        Assert.Equal("1, 2, 3", imported.Members(0));
-        Assert.Equal(["key_expiry_dropped node 1", "key_expiry_dropped node 3"], imported.ShortNotes);
-    }
-
-    [Fact]
     public void List_of_members_counts_if_the_nodes_differ()
     {
         // Node 2 is a member, but does not list the network. Node 3 lists it, but is not a member.

@@ -184,10 +184,11 @@ public sealed class RefusedStateTests
     public void Limit_of_members_that_cannot_be_kept_is_replaced(int limit, int members, int expected)
     {
         uint[] nodes = [.. Enumerable.Range(1, members).Select(node => (uint)node)];
-        using var imported = Imported.Of(new OldState().Nodes(nodes).Network(3, nodes, $$$"""
+        using var imported = Imported.WithWiderAccess(new OldState().Nodes(nodes).Network(3, nodes, $$$"""
             {"policy":{"max_members":{{{limit}}},"allowed_ports":[80],"description":"the council"}}
             """));
         Assert.Equal(new NetworkPolicy(expected, [80], "the council"), imported.Network(3).Policy);
+        Assert.Equal(expected == 0, Assert.Single(imported.Notes).WidensAccess);
         Assert.Equal(["policy_changed network 3"], imported.ShortNotes);
     }
 

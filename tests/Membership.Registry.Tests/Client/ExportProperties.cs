@@ -122,6 +122,7 @@ public sealed class ExportProperties : IAsyncLifetime
         var export = await Admin.ExportAsync();
         await TagAllAsync(id, "x", "y");
         await EditAsync(id, later);
+        await LiftKicksAsync(id);
         await ResumeOwnerIfRequiredAsync(id, export);
         List<(string Item, string? Text)> edited = [];
         var registry = new PlanInterference(Admin);
@@ -168,6 +169,7 @@ public sealed class ExportProperties : IAsyncLifetime
         foreach (var node in leased.Concat(guests)) (await Admin.SetMemberTagsAsync(id, node, ["y"])).Require();
         foreach (var node in leased.Skip(1).Take(1)) (await Admin.LeaveNetworkAsync(node, id)).Require();
         await EditAsync(id, later);
+        await LiftKicksAsync(id);
         if (departed.Count > 0) export = [await SkipAsync(export[0], departed, rollback)];
         await ResumeOwnerIfRequiredAsync(id, export);
         var changed = await ReadPeersAsync();
@@ -271,6 +273,13 @@ public sealed class ExportProperties : IAsyncLifetime
         Assert.Equal(owner, rejected.Place.Member);
         var resume = new Transaction().SetNodeSuspended(owner, false).SetMember(id, owner, Role.Member).SetMemberSuspended(id, owner, false);
         (await Admin.RunTransactionAsync(resume)).Require();
+    }
+
+    // The edits are an admin's, so a departure counts as a kick, which a rollback undoes only after a lift.
+    private async Task LiftKicksAsync(NetworkId id)
+    {
+        var kicks = await Admin.EnumerateRemovalsAsync(id).Where(removal => removal.Cause == RemovalCause.Kicked).ToListAsync();
+        foreach (var kick in kicks) (await Admin.LiftRemovalAsync(id, kick.PublicKey)).Require();
     }
 
     // A rejected edit changes nothing.

@@ -62,7 +62,7 @@ public sealed class PlanDepartureTests : IAsyncLifetime
     [MemberData(nameof(Moments))]
     public async Task Every_kind_of_step_can_be_skipped_until_none_is_left(PlanStage stage, int stepsMax)
     {
-        (await Admin.KickMemberAsync(Ops, Nodes[1])).Require();
+        (await Admin.As(Actor.ForNode(Nodes[1])).LeaveNetworkAsync(Nodes[1], Ops)).Require();
         var now = _cluster.Time.GetUtcNow();
         var members = Network("new").Members!.ToArray();
         members[0] = new(Owner);
@@ -159,7 +159,7 @@ public sealed class PlanDepartureTests : IAsyncLifetime
     public async Task Guests_that_expire_at_their_date_are_skipped(PlanStage stage, int stepsMax)
     {
         var date = _cluster.Time.GetUtcNow().AddMinutes(1);
-        (await Admin.LeaveNetworkAsync(Last, Ops)).Require();
+        (await Admin.As(Actor.ForNode(Last)).LeaveNetworkAsync(Last, Ops)).Require();
         (await Admin.SetMemberExpiryAsync(Ops, Nodes[^2], date)).Require();
         _registry.Before(stage, 0, () => _cluster.AdvanceAsync(TimeSpan.FromMinutes(2)));
 

@@ -111,14 +111,24 @@ public sealed class PlanPartTests : IAsyncLifetime
     [Fact]
     public async Task A_fleet_leaves_its_old_network_first_if_the_state_cannot_hold_both()
     {
-        await _cluster.AddNodesAsync(1_200 - Nodes.Length);
-        var tags = string.Join(',', Enumerable.Range(0, 5).Select(i => $"tag{i}-{new string('x', 25)}"));
-        var fleet = $"*:* {string.Join(' ', Enumerable.Repeat(tags, 1_200))}";
-        await (await Admin.PlanAsync([Network("first", fleet), Network("second", "*:* a")])).ApplyInPartsAsync();
+        var move = await PrepareMoveAsync(members: 600, tagCount: 10);
 
-        await (await Admin.PlanAsync([Network("first", "*:* a"), Network("second", fleet)], prune: true)).ApplyInPartsAsync();
+        await (await Admin.PlanAsync(move, prune: true)).ApplyInPartsAsync();
 
-        Assert.Equal([1, 1_200], (await Admin.ExportAsync()).Select(network => network.Members!.Count));
+        Assert.Equal([1, 600], (await Admin.ExportAsync()).Select(network => network.Members!.Count));
+    }
+
+    // Each pruned member leaves a removal behind, and these take a quarter of the state size limit.
+    [Fact]
+    public async Task A_move_that_has_no_capacity_for_its_removals_does_not_stop_halfway()
+    {
+        var move = await PrepareMoveAsync(members: 1_200, tagCount: 5);
+
+        var error = await Record.ExceptionAsync(async () => await (await Admin.PlanAsync(move, prune: true)).ApplyInPartsAsync());
+
+        int[] expected = error is null ? [1, 1_200] : [1_200, 1];
+        Assert.Equal(expected, (await Admin.ExportAsync()).Select(network => network.Members!.Count));
+        Assert.True(error is null or PlanException { Code: Code.StateFull }, $"{error}");
     }
 
     [Fact]
@@ -150,4 +160,14 @@ public sealed class PlanPartTests : IAsyncLifetime
 
     private async Task AssertFailsAsync(Code code, params NetworkDescription[] wanted) =>
         Assert.Equal(code, (await Assert.ThrowsAsync<PlanException>(() => PlanAsync(wanted))).Code);
+
+    // Fills the first network, and returns the description that moves its members to the second.
+    private async Task<NetworkDescription[]> PrepareMoveAsync(int members, int tagCount)
+    {
+        await _cluster.AddNodesAsync(members - Nodes.Length);
+        var tags = string.Join(',', Enumerable.Range(0, tagCount).Select(i => $"tag{i}-{new string('x', 25)}"));
+        var fleet = $"*:* {string.Join(' ', Enumerable.Repeat(tags, members))}";
+        await (await Admin.PlanAsync([Network("first", fleet), Network("second", "*:* a")])).ApplyInPartsAsync();
+        return [Network("first", "*:* a"), Network("second", fleet)];
+    }
 }

@@ -185,7 +185,7 @@ public sealed class FramingTests
         await using var server = await TestServer.StartAsync();
         using var client = await server.ConnectAsync();
         server.Handlers.Hold("list_networks");
-        await client.SendTogetherAsync("""{"type":"list_networks","throw":1}""", Json.Rename(2));
+        await client.SendTogetherAsync("""{"type":"list_networks","name":"throw"}""", Json.Rename(2));
         await Wait.UntilAsync(() => server.Handlers.Running == 1, "the query");
         await server.AssertServesAsync();
         server.Handlers.Release("list_networks");

@@ -106,7 +106,7 @@ public sealed class RealHandlersTests(SharedReplica shared)
         Refused(Code.InvalidFrame, await liar.AnswerAsync());
 
         using var known = await RawClient.ConnectAsync(server.EndPoint);
-        var request = Fields("delete_network", ("network_id", 65_000), ("admin_token", AdminToken), ("padding", new string('x', 300_000)));
+        var request = Fields("delete_network", ("network_id", 65_000), ("admin_token", AdminToken), ("traceparent", new string('x', 300_000)));
         Refused(Code.NetworkNotFound, await known.AskAsync(Fields("delete_network", ("network_id", 65_000), ("admin_token", AdminToken)).ToJsonString()));
         Refused(Code.NetworkNotFound, await known.AskAsync(request.ToJsonString()));
     }

@@ -54,7 +54,7 @@ internal sealed class ScriptedHandlers
         {
             if (_gates.TryGetValue(request.Type, out var gate)) await gate.Task.WaitAsync(token);
             if (text.Contains("\"throw\"", StringComparison.Ordinal)) throw new InvalidOperationException("As scripted.");
-            return Answer(request, text);
+            return Answer(request);
         }
         catch (OperationCanceledException)
         {
@@ -67,9 +67,9 @@ internal sealed class ScriptedHandlers
         }
     }
 
-    private RegistryAnswer Answer(Request request, string text)
+    private RegistryAnswer Answer(Request request)
     {
-        var echo = System.Text.Json.JsonDocument.Parse(text).RootElement.TryGetProperty("echo", out var value) ? value.GetInt32() : 0;
+        var echo = int.TryParse(request.Cluster, out var number) ? number : 0;
         var json = $$"""{"type":"{{request.Type}}_ok","revision":{{echo}},"padding":"{{new string('x', Padding)}}"{{(request.Call is { } call ? $",\"call\":{call}" : "")}}}""";
         var isTrusted = request.AdminToken is not null;
         return new(Encoding.UTF8.GetBytes(json), CloseAfter: false, isTrusted);

@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+using System.Text;
 using Membership.Protocol.Answers;
 
 namespace Membership.Registry.Tests.Handlers;
@@ -6,6 +8,7 @@ namespace Membership.Registry.Tests.Handlers;
 public sealed class AdminTokensFileTests : IAsyncLifetime
 {
     private static readonly TimeSpan LookAgain = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RevokedWithin = TimeSpan.FromSeconds(4);
 
     private readonly string _file = Path.GetTempFileName();
     private readonly FakeTimeProvider _fileClock = new();
@@ -43,20 +46,119 @@ public sealed class AdminTokensFileTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_unreadable_file_keeps_the_last_tokens()
+    public async Task A_file_that_an_editor_has_just_emptied_keeps_its_tokens()
     {
         Save("lasting");
         var client = Client();
-
-        // An editor has just emptied the file.
         File.WriteAllText(_file, "");
         File.SetLastWriteTimeUtc(_file, _fileClock.GetUtcNow().UtcDateTime);
         _host.Time.Advance(LookAgain);
         await AcceptsAsync(client, "lasting");
-        File.Delete(_file);
+    }
+
+    // A move keeps the file's time and length, so the restored file looks unchanged.
+    [Fact]
+    public async Task Deleting_the_file_revokes_its_tokens_until_it_is_restored()
+    {
+        using var folder = new TestFolder();
+        Save("lasting");
+        var client = Client();
+        await AcceptsAsync(client, "lasting");
+
+        File.Move(_file, folder["away"]);
+        _host.Time.Advance(RevokedWithin);
+        await RefusesAsync(client, Code.AdminDisabled, "lasting");
+        Assert.Contains("cannot be read", _host.Log.Text, StringComparison.Ordinal);
+
+        File.Move(folder["away"], _file);
         _host.Time.Advance(LookAgain);
         await AcceptsAsync(client, "lasting");
-        Assert.Contains("cannot be read", _host.Log.Text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(100)]
+    [InlineData(999)]
+    [InlineData(1_900)]
+    public void A_deletion_takes_seconds_however_often_the_tokens_are_used(int pauseMs)
+    {
+        Save("lasting");
+        var (time, pause) = (new FakeTimeProvider(), TimeSpan.FromMilliseconds(pauseMs));
+        var file = new AdminTokensFile(_file, time) { FileClock = _fileClock };
+        File.Delete(_file);
+        for (var passed = pause; passed < 2 * RevokedWithin; passed += pause)
+        {
+            time.Advance(pause);
+            var isValid = file.Tokens.Contains("lasting");
+            if (passed <= LookAgain) Assert.True(isValid, $"{passed}");
+            if (passed >= RevokedWithin) Assert.False(isValid, $"{passed}");
+        }
+    }
+
+    [Fact]
+    public void A_new_file_never_revives_the_tokens_of_the_deleted_one()
+    {
+        Save("leaked");
+        var time = new FakeTimeProvider();
+        var file = new AdminTokensFile(_file, time) { FileClock = _fileClock };
+        File.Delete(_file);
+        time.Advance(RevokedWithin);
+        Assert.Empty(file.Tokens);
+
+        // The new file is too recent to be read at the next check.
+        File.WriteAllText(_file, "replacement");
+        File.SetLastWriteTimeUtc(_file, _fileClock.GetUtcNow().UtcDateTime);
+        time.Advance(LookAgain);
+        Assert.DoesNotContain("leaked", file.Tokens);
+
+        _fileClock.Advance(LookAgain);
+        time.Advance(LookAgain);
+        Assert.Equal("replacement", Assert.Single(file.Tokens));
+    }
+
+    // The kubelet writes a new folder, renames a link over ..data, and deletes the old folder. Every read here follows a long idle time.
+    [FactNeeding(Needs.Unix)]
+    public async Task A_Kubernetes_secret_update_rejects_no_request()
+    {
+        const int Versions = 100;
+        using var folder = new TestFolder();
+        var time = new FakeTimeProvider();
+        Publish(0);
+        File.CreateSymbolicLink(folder["tokens"], "..data/tokens");
+        var file = new AdminTokensFile(folder["tokens"], time) { FileClock = _fileClock };
+
+        var (reads, rejected) = (0, 0);
+        var kubelet = Task.Run(() =>
+        {
+            for (var version = 1; version <= Versions; version++)
+            {
+                Publish(version);
+                Directory.Delete(folder[$"..{version - 1}"], recursive: true);
+
+                // Real updates are far apart, so no read overlaps two of them.
+                var seen = Volatile.Read(ref reads);
+                Assert.True(SpinWait.SpinUntil(() => Volatile.Read(ref reads) > seen, Wait.Limit));
+            }
+        });
+        while (!kubelet.IsCompleted)
+        {
+            time.Advance(RevokedWithin);
+            if (!file.Tokens.Contains("lasting")) rejected++;
+            Interlocked.Increment(ref reads);
+        }
+
+        await kubelet;
+        Assert.Equal(0, rejected);
+        time.Advance(LookAgain);
+        Assert.Equal(["lasting", $"token-{Versions}"], file.Tokens.ToArray());
+
+        void Publish(int version)
+        {
+            var tokens = Path.Combine(Directory.CreateDirectory(folder[$"..{version}"]).FullName, "tokens");
+            File.WriteAllText(tokens, $"lasting\ntoken-{version}");
+            File.SetLastWriteTimeUtc(tokens, (_fileClock.GetUtcNow() - LookAgain).UtcDateTime);
+            File.CreateSymbolicLink(folder["..data_tmp"], $"..{version}");
+            Assert.Equal(0, Rename(Encoding.UTF8.GetBytes($"{folder["..data_tmp"]}\0"), Encoding.UTF8.GetBytes($"{folder["..data"]}\0")));
+        }
     }
 
     [Fact]
@@ -79,6 +181,11 @@ public sealed class AdminTokensFileTests : IAsyncLifetime
         await AcceptsAsync(client, "lasting");
         Assert.Equal(Code.StaleCredential, (await waiting).Code);
     }
+
+    // .NET cannot rename a link to a folder over another one.
+    [DllImport("libc", EntryPoint = "rename")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int Rename(byte[] from, byte[] to);
 
     private RegistryClient Client() => _host.Client(new() { AdminTokensFile = new(_file, _host.Time) { FileClock = _fileClock } }, "");
 

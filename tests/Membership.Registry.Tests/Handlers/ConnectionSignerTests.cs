@@ -59,8 +59,9 @@ public sealed class ConnectionSignerTests(SharedReplica shared)
         var node = await _client.RegisterAsync();
         Ok(await ProveAsync(node, _connection));
 
-        (string, object?)[] own = type == "watch" ? [("from_revision", 1), ("max", 1), ("wait_ms", 0)] : [];
-        var request = Fields(type, [("node_id", node.Id.Value), ("network_id", 1), .. own, ("remembered_signer", node.Id.Value)]);
+        (string, object?)[] all = [("node_id", node.Id.Value), ("network_id", 1), ("from_revision", 1), ("max", 1), ("wait_ms", 0)];
+        var own = all.Where(field => Requests.CommandTable.Commands[type].Any(known => known.Name == field.Item1));
+        var request = Fields(type, [.. own, ("remembered_signer", node.Id.Value)]);
 
         Refused(Code.SignatureRequired, await _client.SendAsync(request, _connection));
     }

@@ -67,8 +67,8 @@ public sealed class ConsistencyTests
         var time = new FakeTimeProvider(host.Time.GetUtcNow());
         var client = host.ClientAt(time);
         var revision = (await client.AdminAsync("register_node", ("public_key", TestNode.NewKey().PublicKey.ToString()))).Revision;
-        Task<Answer> AskAsync(params (string, object?)[] freshness) =>
-            client.AdminAsync(type, [.. freshness, ("from_revision", 1), ("max", 1), ("wait_ms", 0)]);
+        (string, object?)[] own = type == "watch" ? [("from_revision", 1), ("max", 1), ("wait_ms", 0)] : [];
+        Task<Answer> AskAsync(params (string, object?)[] freshness) => client.AdminAsync(type, [.. freshness, .. own]);
         foreach (var consistency in new[] { "linearizable", "leader", "stale" })
             Assert.Equal(revision, Ok(await AskAsync(("consistency", consistency))).Revision);
         Refused(Code.Unavailable, await time.RunUntilAsync(AskAsync(("consistency", "stale"), ("min_revision", revision + 1)), TimeSpan.FromSeconds(1)));

@@ -1,6 +1,9 @@
+using System.Text;
 using System.Text.Json.Nodes;
 using Membership.Client;
 using Membership.Registry.Tests.Client;
+using Membership.Registry.Tests.Defaults;
+using Membership.Registry.Tests.Requests;
 using static Membership.Registry.Tests.Handlers.RegistryClient;
 
 namespace Membership.Registry.Tests.Handlers;
@@ -12,21 +15,57 @@ public sealed class GuardTests(SharedReplica shared)
     private readonly RegistryClient _client = shared.Host.Client();
 
     [Fact]
-    public async Task An_answer_names_the_ignored_fields_of_its_own_request()
+    public async Task An_unknown_field_in_or_beside_a_signed_payload_is_rejected_in_Pilot_mode_too()
     {
-        (string, object?)[] watch = [("from_revision", (await _client.AdminAsync("status")).Revision + 1), ("max", 1), ("wait_ms", 0)];
-        await _client.RegisterAsync();
-        Assert.Equal("""["note"]""", Ok(await _client.AdminAsync("watch", [.. watch, ("note", 1)])).Fields.GetProperty("ignored_fields").GetRawText());
-        Assert.False(Ok(await _client.AdminAsync("watch", watch)).Fields.TryGetProperty("ignored_fields", out _));
+        var (node, pilot) = (await _client.RegisterAsync(), shared.Host.Client(StockOptions.Create()));
+        foreach (var (name, literal) in UnknownFieldTests.RandomFields("envelope").Append(("dry_run", "true")))
+        {
+            var payload = _client.Payload(node, "deregister_node", ("node_id", node.Id));
+            var envelope = JsonNode.Parse(Sign(node, payload))!;
+            envelope[name] = JsonNode.Parse(literal);
+            payload[name] = JsonNode.Parse(literal);
+            foreach (var client in new[] { _client, pilot })
+            {
+                Assert.Equal(name, (await client.SendAsync(envelope)).Field);
+                Assert.Equal(name, (await client.SendAsync(Sign(node, payload))).Field);
+            }
+        }
+
+        Ok(await _client.AdminAsync("get_node", ("node_id", node.Id)));
+    }
+
+    [Theory]
+    [InlineData("comment", null)]
+    [InlineData("networkId", "networkId")]
+    [InlineData("NETWORK-ID", "NETWORK-ID")]
+    [InlineData("dry_run", "dry_run")]
+    public async Task A_Handle_method_ignores_an_unknown_field_unless_it_is_misspelt_or_asks_for_a_dry_run(string name, string? rejected)
+    {
+        var network = await _client.CreateAsync(await _client.RegisterAsync());
+        var request = Fields("delete_network", ("network_id", network), ("admin_token", AdminToken), (name, true));
+
+        var response = await _client.Handlers.HandleDeleteNetwork(Encoding.UTF8.GetBytes(request.ToJsonString()), RequestSource.InProcess);
+
+        Assert.Equal(rejected, (string?)JsonNode.Parse(response.Content.Span)!["field"]);
+        Refused(rejected is null ? Code.NetworkNotFound : Code.Ok, await _client.AdminAsync("get_network", ("network_id", network)));
     }
 
     [Fact]
-    public async Task A_guard_beside_a_signed_payload_is_refused()
+    public async Task Every_HTTP_command_rejects_a_query_parameter()
     {
-        var node = await _client.RegisterAsync();
-        var envelope = JsonNode.Parse(Sign(node, _client.Payload(node, "deregister_node", ("node_id", node.Id))))!;
-        envelope["dry_run"] = true;
-        Assert.Equal("dry_run", (await _client.SendAsync(envelope)).Field);
+        await using var entries = await EntryPoints.StartAsync();
+        var network = (await entries.Cluster.Client.CreateNetworkAsync(new() { Name = "ops" })).Require().Network;
+        foreach (var command in CommandTable.Commands.Keys)
+        {
+            var body = $$"""{"type":"{{command}}","admin_token":"{{Testing.MembershipTestCluster.AdminToken}}","network_id":{{network}}}""";
+            foreach (var (at, (name, _)) in UnknownFieldTests.RandomFields(command).Take(2).Index())
+            {
+                var response = await entries.SendAsync(EntryPoint.Http, $"{command}?{Uri.EscapeDataString(name)}{(at == 0 ? "" : "=true")}", body);
+                Assert.Equal((command, "invalid_argument", name), (command, $"{response.GetProperty("code")}", $"{response.GetProperty("field")}"));
+            }
+        }
+
+        Assert.NotNull(await entries.Cluster.Client.FindNetworkAsync("ops"));
     }
 
     [Fact]

@@ -20,11 +20,14 @@ public sealed class SignatureTests(SharedReplica shared)
     [InlineData("request_id", "\"00000000000000010000000000000009\"")]
     [InlineData("issued_at", "9")]
     [InlineData("settled", "\"0000000000000000\"")]
-    [InlineData("note", "9")]
+    [InlineData("audit_reason", "\"other\"")]
     public async Task A_signature_covers_each_field(string field, string literal)
     {
         var node = await _client.RegisterAsync();
-        var payload = _client.Payload(node, "respond_invite", ("node_id", node.Id), ("network_id", 7), ("accept", false), ("note", 1));
+        (string, object?)[] common = [("node_id", node.Id), ("network_id", 7), ("audit_reason", "one")];
+        var payload = field == "accept"
+            ? _client.Payload(node, "respond_invite", [.. common, ("accept", false)])
+            : _client.Payload(node, "join_network", common);
         var envelope = JsonNode.Parse(Sign(node, payload))!;
         payload[field] = JsonNode.Parse(literal);
         envelope["payload"] = Convert.ToBase64String(Encoding.UTF8.GetBytes(payload.ToJsonString()));

@@ -197,7 +197,7 @@ public sealed class TokenTests(SharedReplica shared)
         request["admin_token"] = "the-new-one";
         var again = Ok(await _host.Client(null, "the-new-one").SendAsync(request));
         Assert.Equal(first.Fields.GetRawText(), again.Fields.GetRawText());
-        request["note"] = 1;
+        request["audit_reason"] = "other";
         Refused(Code.RequestIdReused, await _host.Client(null, "the-new-one").SendAsync(request));
     }
 }

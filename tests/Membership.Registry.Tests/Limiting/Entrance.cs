@@ -72,7 +72,7 @@ internal sealed class Entrance : IAsyncDisposable
         : Command("watch", """{"from_revision":1000000000,"max":1,"wait_ms":30000,"follow":true,"history_of":""}""", RegistryClient.AdminToken);
 
     /// <summary>Returns a request for <c>status</c> of about the given size.</summary>
-    public byte[] Padded(int bytes, string? token) => Command("status", $$"""{"padding":"{{new string('x', bytes)}}"}""", token);
+    public byte[] Padded(int bytes, string? token) => Command("status", $$"""{"traceparent":"{{new string('x', bytes)}}"}""", token);
 
     /// <summary>Returns the request with which a machine enrols.</summary>
     public byte[] Enrol(RegistryClient signer, TestNode machine, string joinKey)

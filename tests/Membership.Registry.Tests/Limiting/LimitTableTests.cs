@@ -153,7 +153,7 @@ public sealed class LimitTableTests(SharedReplica shared)
             }
 
             byte[] RequestOf((string Fields, string Token) tenant, int bytes) =>
-                at.Command("list_join_keys", $$"""{{{tenant.Fields}},"padding":"{{new string('x', bytes)}}"}""", tenant.Token);
+                at.Command("list_join_keys", $$"""{{{tenant.Fields}},"traceparent":"{{new string('x', bytes)}}"}""", tenant.Token);
 
             async Task<EntranceClient> ProveAsync((string Fields, string Token) tenant)
             {

@@ -25,17 +25,23 @@ public sealed class SilentMachineTests
         (await admin.RenewNodeAsync(silent)).Require();
         var renewedAt = host.Time.GetUtcNow();
         Assert.Equal((2, 0), Measure());
+        Assert.Empty(await OverdueAsync());
 
         for (var step = 0; step < 11; step++) await PassAsync(Step);
         Assert.Equal((2, 2), Measure());
         await PassAsync(TimeSpan.FromSeconds(outageSeconds));
         await AssertRenewedAsync(silent, renewedAt);
+        Assert.Equal([silent, renewing], await OverdueAsync());
 
         (await admin.RenewNodeAsync(renewing)).Require();
         await AssertRenewedAsync(renewing, host.Time.GetUtcNow());
         await AssertRenewedAsync(silent, renewedAt);
         Assert.Null((await admin.GetNodeAsync(permanent)).Require().RenewedAt);
         Assert.Equal((2, 1), Measure());
+        Assert.Equal([silent], await OverdueAsync());
+
+        async Task<List<NodeId>> OverdueAsync() =>
+            await admin.EnumerateNodesAsync(NodeSelection.All with { LeaseOverdue = true }).Select(node => node.Node).ToListAsync();
 
         async Task<NodeId> RegisterAsync()
         {

@@ -28,7 +28,7 @@ public sealed class SqlRecipeProperties : IAsyncLifetime, IDisposable
     [Trait("Category", "Slow")]
     public async Task Each_kind_of_event_writes_only_the_rows_that_differ()
     {
-        // A subscription without a filter does not get recorded requests. The next test has the holds and the corrections of cluster time.
+        // A subscription without a filter gets no recorded requests, and a gap for held records. The next test has the corrections of cluster time.
         var unseen = typeof(Event).Assembly.GetTypes().Where(type => type.IsSubclassOf(typeof(Event)) && !type.IsAbstract).ToHashSet();
         unseen.ExceptWith([typeof(RequestRecorded), typeof(ClusterTimeCorrected), typeof(HeldRecordsChanged)]);
         var cases = Seed.Cases ?? 10;

@@ -21,7 +21,8 @@ internal sealed class PortedHost(WebApplication app, Stream connection) : IAsync
     public static async Task<PortedHost> StartAsync(TestReplica replica, ILoggerFactory loggers, string[] settings, string? certificate = null)
     {
         var listen = LoopbackPorts.Take(1)[0];
-        var builder = RegistryHost.CreateBuilder([$"--Listen={listen}", "--hostBuilder:reloadConfigOnChange=false", .. settings]);
+        string[] usual = [$"--Listen={listen}", "--Registry:DirectoryAccess=Open", "--hostBuilder:reloadConfigOnChange=false"];
+        var builder = RegistryHost.CreateBuilder([.. usual, .. settings]);
         builder.Services.AddSingleton(loggers).UseMembershipTestReplica(replica);
         var app = builder.Build();
         await app.StartAsync();

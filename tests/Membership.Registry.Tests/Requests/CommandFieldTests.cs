@@ -96,9 +96,9 @@ public sealed class CommandFieldTests
 
     [Theory]
     [MemberData(nameof(Commands))]
-    public void Unknown_fields_are_ignored_and_misspelt_ones_are_refused(string command)
+    public void A_misspelt_field_is_named(string command)
     {
-        Wire.Read(CommandTable.Request(command, ("more", "[{\"deep\":1}]")));
+        Assert.Equal("Admin_Token", Wire.Refuse(CommandTable.Request(command, ("Admin_Token", "\"text\""))).Field);
         foreach (var field in CommandTable.Commands[command])
         {
             var request = CommandTable.Request(command, (field.Name, null), (field.Name.ToUpperInvariant(), field.ValidLiteral));

@@ -25,10 +25,11 @@ public sealed class SignedRequestTests : IDisposable
     }
 
     [Fact]
-    public void Fields_outside_the_payload_have_no_effect()
+    public void Fields_outside_the_payload_are_rejected()
     {
         var sealed_ = Seal($$"""{"type":"leave_network","node_id":7,"network_id":3,"signature":5,{{Claims}}}""");
-        var request = Wire.Read("{\"admin_token\":\"root\"," + sealed_[1..]);
+        var request = Wire.Read(sealed_);
+        Assert.Equal("admin_token", Wire.Refuse("{\"admin_token\":\"root\"," + sealed_[1..]).Field);
         Assert.Equal("node_id", Wire.Refuse("{\"node_id\":9," + sealed_[1..]).Field);
         Assert.Equal((null, null), (request.AdminToken, request.LegacySignature));
         Assert.Equal(new LeaveNetwork(new(7), new(3)), Assert.IsType<MutationCommand>(request.Command).Mutation);

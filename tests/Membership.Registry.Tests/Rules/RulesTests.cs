@@ -7,7 +7,7 @@ public sealed class RulesTests
     [Fact]
     public void All_rules_are_parsed()
     {
-        var rules = Read("""{"links":3,"cycle":"1h30m","prune":3,"fill":1,"prune_by":"activity","fill_how":"random","grace":"0","more":[1]}""");
+        var rules = Read("""{"links":3,"cycle":"1h30m","prune":3,"fill":1,"prune_by":"activity","fill_how":"random","grace":"0"}""");
         var expected = new RuleSet(
             3, new("1h30m", 5_400_000_000_000), 3, 1, PruneBy.Activity, FillHow.Random, new RuleDuration("0", 0));
         Assert.Equal(expected, rules);

@@ -65,16 +65,17 @@ public sealed class ClusterSecretTests : IDisposable
     }
 
     [Theory]
-    [InlineData("""{"type":"status","admin_token":"a","x":1}""", """{"type":"status","admin_token":"a","x":1}""", true)]
-    [InlineData("""{"type":"status","admin_token":"a","x":1}""", """{"type":"status","admin_token":"another","x":1}""", true)]
-    [InlineData("""{"type":"status","signature":"a","x":1}""", """{"type":"status","signature":"b","x":1}""", true)]
+    [InlineData("""{"type":"status","admin_token":"a","limit":1}""", """{"type":"status","admin_token":"a","limit":1}""", true)]
+    [InlineData("""{"type":"status","admin_token":"a","limit":1}""", """{"type":"status","admin_token":"another","limit":1}""", true)]
+    [InlineData("""{"type":"status","signature":"a","limit":1}""", """{"type":"status","signature":"b","limit":1}""", true)]
     [InlineData("""{"admin_token":"a","type":"status","signature":"b"}""", """{"admin_token":"c","type":"status","signature":"d"}""", true)]
     [InlineData("""{"signature":"a","type":"status","admin_token":"b"}""", """{"signature":"c","type":"status","admin_token":"d"}""", true)]
     [InlineData("""{"type":"status","admin\u005ftoken":"a"}""", """{"type":"status","admin_token":"b"}""", true)]
-    [InlineData("""{"type":"status","x":1}""", """{"type":"status","x":2}""", false)]
-    [InlineData("""{"type":"status","x":1}""", """{"type":"status","x": 1}""", false)]
-    [InlineData("""{"type":"status","token":"a"}""", """{"type":"status","token":"b"}""", false)]
-    [InlineData("""{"type":"status","x":{"admin_token":"a"}}""", """{"type":"status","x":{"admin_token":"b"}}""", false)]
+    [InlineData("""{"type":"status","limit":1}""", """{"type":"status","limit":2}""", false)]
+    [InlineData("""{"type":"status","limit":1}""", """{"type":"status","limit": 1}""", false)]
+    [InlineData(
+        """{"type":"join_network","node_id":1,"network_id":1,"token":"a"}""", """{"type":"join_network","node_id":1,"network_id":1,"token":"b"}""", false)]
+    [InlineData("""{"type":"set_value","name":"a","json":{"admin_token":"a"}}""", """{"type":"set_value","name":"a","json":{"admin_token":"b"}}""", false)]
     public void The_fingerprint_ignores_credentials(string first, string second, bool areSame)
     {
         var (one, two) = (_secret.FingerprintOf(Wire.Read(first).Content), _secret.FingerprintOf(Wire.Read(second).Content));
@@ -90,7 +91,8 @@ public sealed class ClusterSecretTests : IDisposable
         using var key = Key.Import(algorithm, "0123456789abcdef0123456789ABCDEF"u8, KeyBlobFormat.RawSymmetricKey);
         for (var size = 0; size < 1100; size++)
         {
-            var (before, after) = ($$"""{"type":"status","x":"{{new string('x', size / 2)}}",""", $$""","y":"{{new string('y', (size + 1) / 2)}}"}""");
+            var before = $$"""{"type":"set_value","name":"{{new string('x', size / 2)}}",""";
+            var after = $$""","text":"{{new string('y', (size + 1) / 2)}}"}""";
             var request = Wire.Read($"{before}\"admin_token\":\"a\"{after}");
             Assert.Equal(Fingerprint.FromBytes(algorithm.Mac(key, Encoding.UTF8.GetBytes(before + after))), _secret.FingerprintOf(request.Content));
         }

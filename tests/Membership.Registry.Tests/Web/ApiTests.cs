@@ -210,7 +210,7 @@ public sealed class ApiTests(SharedReplica shared) : IAsyncLifetime
     [Fact]
     public async Task A_large_body_needs_a_valid_token_in_the_header()
     {
-        string Body(int bytes) => $$"""{"network_id":65000,"padding":"{{new string('x', bytes)}}"}""";
+        string Body(int bytes) => $$"""{"network_id":65000,"traceparent":"{{new string('x', bytes)}}"}""";
         Refused(Code.InvalidFrame, await AskAsync("get_network", Body(300_000), HttpStatusCode.RequestEntityTooLarge));
         Refused(Code.InvalidFrame, await AskAsync("get_network", Body(300_000), HttpStatusCode.RequestEntityTooLarge, "wrong"));
         Refused(Code.NetworkNotFound, await AskAsync("get_network", Body(300_000), HttpStatusCode.NotFound, AdminToken));

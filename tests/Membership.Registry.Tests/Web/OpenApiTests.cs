@@ -98,8 +98,9 @@ public sealed class OpenApiTests(SharedReplica shared)
         Ok(await client.AdminAsync("set_value", network, ("name", "described"), ("text", "one")));
         Ok(await client.AdminAsync("set_value", network, ("name", "document"), ("json", new JsonArray(1))));
         Ok(await client.AdminAsync("find_value", ("name", "described"), ("text", "one")));
-        foreach (var command in new[] { "get_value", "list_values", "list_value_declarations", "remove_value" })
+        foreach (var command in new[] { "get_value", "list_values", "remove_value" })
             Ok(await client.AdminAsync(command, network, ("name", "described")));
+        Ok(await client.AdminAsync("list_value_declarations"));
         Ok(await client.AdminAsync("watch", network, ("from_revision", made.Revision - 2), ("max", 100), ("wait_ms", 0)));
         foreach (var command in new[] { "list_peers", "watch_peers" }) Ok(await client.AdminAsync(command, ("node_id", guest.Id)));
         Ok(await client.AdminAsync("are_peers", ("node_id", guest.Id), ("target_node_id", owner.Id)));

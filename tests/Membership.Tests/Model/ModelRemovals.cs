@@ -31,7 +31,15 @@ internal sealed class ModelRemovals(MembershipModel model)
     public void Depart(ModelNetwork network, ModelNode node, ModelDeparture departure)
     {
         var removal = New(departure.Cause, network, node);
-        if (removal.Keys.IsEmpty) return;
+        if (removal.Keys.IsEmpty)
+        {
+            if (model.Version < 14 || departure.EndsNode) return;
+            var imposed = network.Member(node.Id)!.ImposedEnd;
+            if (departure.IsByCaller) Store(network, node.Key, removal);
+            else if (imposed <= model.Time) Store(network, node.Key, removal with { Cause = RemovalCause.Expired, MemberEnd = imposed });
+            return;
+        }
+
         if (!departure.IsByCaller)
         {
             var member = network.Member(node.Id)!;
@@ -49,6 +57,8 @@ internal sealed class ModelRemovals(MembershipModel model)
     /// <summary>Covers all networks whose keys the node has used or that have suspended it, after its memberships have ended.</summary>
     public void EndNode(ModelNode node, ModelDeparture departure)
     {
+        foreach (var network in model.Networks.Where(network => IsKeyless(network.Removals.GetValueOrDefault(node.Key))))
+            network.Removals = network.Removals.Remove(node.Key);
         foreach (var network in NetworksOf(node))
         {
             var removal = network.Removals.GetValueOrDefault(node.Key);
@@ -91,8 +101,11 @@ internal sealed class ModelRemovals(MembershipModel model)
         var group = network.Removals.Where(held => GroupOf(held.Value) == GroupOf(removal)).OrderBy(held => held.Value.Revision);
         network.Removals = network.Removals.RemoveRange(group.SkipLast(max).Select(held => held.Key));
 
-        static (bool IsByCaller, bool HasOnlyKeys) GroupOf(ModelRemoval held) => (held.IsByCaller, held is { Cause: RemovalCause.None, End: null });
+        static (bool IsByCaller, bool HasOnlyKeys, bool IsKeyless) GroupOf(ModelRemoval held) =>
+            (held.IsByCaller, held is { Cause: RemovalCause.None, End: null }, IsKeyless(held));
     }
+
+    private static bool IsKeyless(ModelRemoval? removal) => removal is { Keys.IsEmpty: true, Cause: RemovalCause.Kicked or RemovalCause.Expired };
 
     private static ModelRemoval ByDates(ModelRemoval removal, long? nodeEnd) =>
         removal with { NodeEnd = nodeEnd, Cause = (removal.MemberEnd ?? nodeEnd) is null ? RemovalCause.None : RemovalCause.Expired };
@@ -101,5 +114,6 @@ internal sealed class ModelRemovals(MembershipModel model)
         new(cause, node.Id, model.Time, model.Revision, KeysOf(network, node));
 
     private IEnumerable<ModelNetwork> NetworksOf(ModelNode node) =>
-        model.Networks.Where(network => !KeysOf(network, node).IsEmpty || IsSuspended(network, node));
+        model.Networks.Where(network =>
+            !KeysOf(network, node).IsEmpty || IsSuspended(network, node) || IsKeyless(network.Removals.GetValueOrDefault(node.Key)));
 }

@@ -85,6 +85,16 @@ public sealed class PlanProperties(ITestOutputHelper output) : SeededProperties(
             .. network.Members!.OrderBy(member => member.Node).Select(member => $"{member.Node} {member.Role} {string.Join(',', member.Tags!)}"),
         ]);
 
+    // A later case may list a member that has been pruned or has expired.
+    private async Task LiftRemovalsAsync()
+    {
+        foreach (var network in await Admin.EnumerateNetworksAsync().Select(info => info.Network).Where(id => !id.IsBackbone).ToListAsync())
+        {
+            var removals = await Admin.EnumerateRemovalsAsync(network).ToListAsync();
+            foreach (var removal in removals) (await Admin.LiftRemovalAsync(network, removal.PublicKey)).Require();
+        }
+    }
+
     private Property ForEveryPlan(Func<NetworkDescription[], Task> rule) => Prop.ForAll(Descriptions.ToArbitrary(), wanted =>
     {
         IReadOnlyList<PlannedChange> changes = [];
@@ -99,6 +109,7 @@ public sealed class PlanProperties(ITestOutputHelper output) : SeededProperties(
 
                 // Temporary members end, and the replica drops the state that it has kept for the export.
                 await _cluster.AdvanceAsync(TimeSpan.FromHours(2));
+                await LiftRemovalsAsync();
             }).GetAwaiter().GetResult(),
             () =>
             [

@@ -66,6 +66,7 @@ internal static class MemberCatalogue
                 {RevokedTokens}
                 - A member that has used a join key can get a [removal](../admission.md#removals). A registry admin's request counts as a kick, so all of the
                   machine's join keys reject it. If the node leaves voluntarily, only keys with `enrols` reject it immediately.
+                - After a registry admin's request, [plans](../../operate/plan.md#kicked-and-expired-members) skip the node, even if it never used a join key.
                 """,
             Events =
             [
@@ -95,7 +96,7 @@ internal static class MemberCatalogue
                 {Departed}
                 - The tokens that the member set are revoked: the admin token is deleted, the join token is replaced with one that admits nobody, and join keys
                   created with the admin token are revoked.
-                - A member that has used a join key gets a [removal](../admission.md#removals), so it cannot rejoin with the keys that admitted it.
+                - The member gets a [removal](../admission.md#removals), so it cannot rejoin with the join keys that admitted it, and plans skip it.
                 """,
             Events =
             [
@@ -224,11 +225,12 @@ internal static class MemberCatalogue
                 ["public_key"] = "For the backbone: finds the node with this current or former key. Null gets `invalid_argument`.",
                 ["external_id"] = "For the backbone: finds the nodes with this external id. Null or an empty string gets `invalid_argument`.",
                 ["exact"] = "False to ignore ASCII case in `external_id`. The default is true.",
+                ["lease_overdue"] = "True to select the nodes that have not renewed their lease for half its lifetime. Only in the backbone.",
             },
             Rejections =
             [
                 BadField,
-                new(InvalidArgument, "The request has `public_key` or `external_id`, and the network is not the backbone."),
+                new(InvalidArgument, "The request has `public_key`, `external_id` or `lease_overdue`, and the network is not the backbone."),
                 new(AdminRequired, "The network is the backbone, and the caller is not a registry admin."),
                 HiddenNetwork,
                 ListTooLarge,

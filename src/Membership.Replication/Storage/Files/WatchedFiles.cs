@@ -1,3 +1,5 @@
+using Membership.Protocol.Tokens;
+
 namespace Membership.Replication.Storage;
 
 /// <summary>Provides the content of files, and reads them again when one of them has changed.</summary>
@@ -11,6 +13,9 @@ internal sealed class WatchedFiles<T>
     private static readonly TimeSpan SettledAfter = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
+    // Some editors remove a file before they write its next version.
+    private static readonly TimeSpan LostAfter = TimeSpan.FromSeconds(3);
+
     private readonly IReadOnlyList<string> _paths;
     private readonly Func<T> _read;
     private readonly Func<T, string?>? _findProblem;
@@ -18,6 +23,7 @@ internal sealed class WatchedFiles<T>
     private readonly Lock _sync = new();
     private volatile Version _version;
     private long _checkedAt;
+    private long _foundAt;
 
     /// <param name="paths">The files; empty for content that never changes.</param>
     /// <param name="read">Reads the files. The constructor does not catch the exceptions of this function.</param>
@@ -30,7 +36,7 @@ internal sealed class WatchedFiles<T>
         _read = read;
         _time = time ?? TimeProvider.System;
         _version = new(ReadVersions(), _read());
-        _checkedAt = _time.GetTimestamp();
+        _checkedAt = _foundAt = _time.GetTimestamp();
     }
 
     /// <summary>The clock with which the file system dates the files. Only a test that dates them itself replaces the system clock.</summary>
@@ -45,7 +51,9 @@ internal sealed class WatchedFiles<T>
             {
                 try
                 {
+                    // Kubernetes deletes the former version of a mounted secret, which can happen between following its link and reading it.
                     Check();
+                    if (Problem is not null) Check();
                 }
                 finally
                 {
@@ -61,17 +69,26 @@ internal sealed class WatchedFiles<T>
     /// <summary>The error of the last check; null when the files could be read.</summary>
     public string? Problem { get; private set; }
 
+    /// <summary>True when the last check failed, and none has succeeded for a few seconds.</summary>
+    public bool IsLost => Problem is not null && _time.GetElapsedTime(Volatile.Read(ref _foundAt)) >= LostAfter;
+
     private void Check()
     {
         try
         {
             var seen = ReadVersions();
-            if (!seen.SequenceEqual(_version.Files) && IsSettled(seen))
+            var hasChanged = !seen.SequenceEqual(_version.Files);
+            var isSettled = !hasChanged || IsSettled(seen);
+
+            // A new file that cannot be read yet must not bring back the content of a deleted one.
+            if (!isSettled && Problem is not null) return;
+            if (hasChanged && isSettled)
             {
                 var content = _read();
                 _version = _findProblem?.Invoke(content) is { } problem ? throw new InvalidDataException(problem) : new(seen, content);
             }
 
+            Volatile.Write(ref _foundAt, _time.GetTimestamp());
             Problem = null;
         }
         catch (Exception e)

@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Membership.Protocol.Tokens;
 using Membership.Replication.Storage;
 
 namespace Membership.Replication.Certificates;
@@ -21,7 +22,7 @@ public sealed class CertificateFiles
     /// <param name="certificateFile">The certificate file, which may include intermediate certificates.</param>
     /// <param name="keyFile">The private key, not encrypted; null when it is in the certificate file.</param>
     /// <param name="time">The clock for the pause between checks; the system clock by default.</param>
-    /// <exception cref="IOException">A file cannot be read.</exception>
+    /// <exception cref="IOException">A file cannot be read, or every account of the machine can read the key.</exception>
     /// <exception cref="UnauthorizedAccessException">Access to a file was denied.</exception>
     /// <exception cref="CryptographicException">A file has the wrong content, or the key does not belong to the certificate.</exception>
     public CertificateFiles(string certificateFile, string? keyFile = null, TimeProvider? time = null)
@@ -35,6 +36,7 @@ public sealed class CertificateFiles
         ArgumentException.ThrowIfNullOrEmpty(certificateFile);
         FilePath = Path.GetFullPath(certificateFile);
         var keyPath = Path.GetFullPath(keyFile ?? certificateFile);
+        SecretFile.RequirePrivate(keyPath);
         _files = new([FilePath, keyPath], () => Read(FilePath, keyPath), time, findProblem);
     }
 

@@ -15,7 +15,7 @@ internal static class Removals
     public static bool Refuses(Draft state, JoinKeyName name, PublicKey pair) =>
         state.FindRemoval(new(name.Network, pair)) is { } removal && removal.Keys.Any(used => used.Name == name && removal.RefusesFrom(used) <= state.Now);
 
-    /// <summary>Records the departure of a member that is suspended, or has used a join key. The member must still be in the state.</summary>
+    /// <summary>Records the departure of a member. The member must still be in the state.</summary>
     public static void NoteDeparture(MutationContext c, NetworkId network, NodeId id, in Member member, Ending ending)
     {
         var node = c.State.GetNode(id);
@@ -27,7 +27,11 @@ internal static class Removals
             return;
         }
 
-        if (keys.IsEmpty) return;
+        if (keys.IsEmpty)
+        {
+            NoteKeylessDeparture(c, network, id, node.PublicKey, ending);
+            return;
+        }
 
         var removal = new Removal(RemovalCause.None, id, c.Now, c.Revision, keys);
         if (IsByAnotherCaller(c, id, ending))
@@ -53,6 +57,7 @@ internal static class Removals
     /// <summary>Records the end of a node in each network that has admitted it by a key, or has suspended it. Its memberships must have ended.</summary>
     public static void NoteDeregistration(MutationContext c, NodeId id, Node node, Ending ending)
     {
+        foreach (var network in KeylessNetworksOf(c.State, node)) c.State.TakeRemoval(new(network, node.PublicKey));
         foreach (var network in NetworksOf(c.State, node))
         {
             var old = c.State.FindRemoval(new(network, node.PublicKey));
@@ -79,7 +84,7 @@ internal static class Removals
     /// <summary>Moves the records of a node to its new key pair.</summary>
     public static void NoteRotation(Draft state, Node node, PublicKey pair)
     {
-        foreach (var network in NetworksOf(state, node))
+        foreach (var network in NetworksOf(state, node).Union(KeylessNetworksOf(state, node)))
         {
             if (state.TakeRemoval(new(network, node.PublicKey)) is { } removal) state.PutRemoval(new(network, pair), removal);
         }
@@ -123,6 +128,18 @@ internal static class Removals
     {
         foreach (var (key, _) in state.Tables.Joins.Removals.CopyRange(RemovalKey.RangeOf(network))) state.TakeRemoval(key);
     }
+
+    private static void NoteKeylessDeparture(MutationContext c, NetworkId network, NodeId id, PublicKey pair, Ending ending)
+    {
+        if (c.StateVersion < StateVersions.KeylessRemovals || ending != Ending.Membership || c.State.Tables.Ends.IsExpired(id)) return;
+        var end = c.State.Tables.Ends.ImposedEndOf(network, id);
+        var kicked = new Removal(RemovalCause.Kicked, id, c.Now, c.Revision, []);
+        if (IsByAnotherCaller(c, id, ending)) c.State.StoreRemoval(new(network, pair), kicked);
+        else if (end <= c.Now) c.State.StoreRemoval(new(network, pair), kicked with { Cause = RemovalCause.Expired, MemberEnd = end });
+    }
+
+    private static IEnumerable<NetworkId> KeylessNetworksOf(Draft state, Node node) =>
+        state.Tables.Joins.KeylessPairs.CopyRange(PairAndNetwork.RangeOf(node.PublicKey)).Select(static held => held.Key.Network);
 
     // Returns the networks in which the node's key pair can have a record, in ascending order.
     private static ImmutableArray<NetworkId> NetworksOf(Draft state, Node node)

@@ -1,4 +1,4 @@
-namespace Membership.Replication.Storage;
+namespace Membership.Protocol.Tokens;
 
 /// <summary>Follows links as the operating system does. .NET resolves a relative target against the wrong folder when that folder is itself behind a link.</summary>
 internal static class RealPath
