@@ -26,7 +26,7 @@ internal static class RoleChange
     /// <returns>The former owner; node 0 for the registry.</returns>
     public static NodeId Transfer(MutationContext c, NetworkId network, NodeId node, in Member member)
     {
-        if (Version12Ownership.TryClaim(c, network, node, member)) return NodeId.Nobody;
+        if (!node.IsNobody && Version12Ownership.TryClaim(c, network, node, member)) return NodeId.Nobody;
         if (c.State.Tables.Owners.TryGetValue(network, out var oldOwner))
             c.State.ChangeMember(network, oldOwner, c.State.GetMember(network, oldOwner) with { Role = Role.Admin });
         SetOwner(c, network, node);
