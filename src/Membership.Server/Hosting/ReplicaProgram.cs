@@ -75,7 +75,7 @@ internal static class ReplicaProgram
             log.LogInformation("The dashboard is at http://127.0.0.1:{Port}/, and {Readers}.", page.Port, readers);
         }
 
-        if (ReplicaSettings.IsOn(plan.Settings, "dev")) Console.WriteLine(TrialSettings.Describe(plan.Settings, plan.Page));
+        if (ReplicaSettings.IsOn(plan.Settings, "dev")) Console.WriteLine(TrialSettings.Describe(plan.Settings, plan.Page?.Port, plan.Page?.Tokens));
     }
 
     private static void AnnounceCommands(Uri url, ILogger log) =>

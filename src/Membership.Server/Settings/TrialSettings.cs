@@ -1,4 +1,3 @@
-using Membership.Server.Web;
 using Microsoft.Extensions.Configuration;
 
 namespace Membership.Server.Settings;
@@ -37,12 +36,12 @@ internal static class TrialSettings
     }
 
     /// <summary>Returns the commands that let the tool <c>membership</c> reach this replica, and a link that signs in to the dashboard.</summary>
-    public static string Describe(IConfiguration settings, PagePlan? page)
+    public static string Describe(IConfiguration settings, int? pagePort, TokenFiles? pageTokens)
     {
         (string Name, string Value)[] variables =
             [("MEMBERSHIP_ENDPOINTS", settings["listen-wire"]!), ("MEMBERSHIP_TOKEN_FILE", Path.GetFullPath(settings["admin-tokens-file"]!))];
         string[] commands = ["", "Paste these lines into another shell:", "", .. variables.Select(Assign), "membership health", ""];
-        return string.Join(Environment.NewLine, [.. DescribeSignIn(page), .. commands]);
+        return string.Join(Environment.NewLine, [.. DescribeSignIn(pagePort, pageTokens), .. commands]);
 
         static string Assign((string Name, string Value) variable) => OperatingSystem.IsWindows()
             ? $"$env:{variable.Name} = '{variable.Value.Replace("'", "''", StringComparison.Ordinal)}'"
@@ -50,11 +49,11 @@ internal static class TrialSettings
     }
 
     // The output often goes to a log, so it shows only the token that --dev has created.
-    private static string[] DescribeSignIn(PagePlan? page)
+    private static string[] DescribeSignIn(int? port, TokenFiles? tokens)
     {
-        if (page?.Tokens?.Admins is not { Tokens: [var token, ..] } file) return [];
+        if (tokens?.Admins is not { Tokens: [var token, ..] } file) return [];
         if (file.FilePath != Path.GetFullPath(Path.Combine(Folder, NewSecrets.TokensFile))) return [];
-        return ["", $"Sign in to the dashboard: http://dev:{Uri.EscapeDataString(token)}@127.0.0.1:{page.Port}/"];
+        return ["", $"Sign in to the dashboard: http://dev:{Uri.EscapeDataString(token)}@127.0.0.1:{port}/"];
     }
 
     // A cluster that is founded with these settings could pass for the real one, but would be empty.
