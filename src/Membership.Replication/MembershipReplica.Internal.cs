@@ -128,6 +128,25 @@ public sealed partial class MembershipReplica
     /// </summary>
     internal Task ConfirmForClientAsync(CancellationToken token) => Engine.Reads.ConfirmAsync(canGoElsewhere: true, token);
 
+    /// <summary>The same for open streams, which wait for an election, because moving them all would cost far more.</summary>
+    internal async Task ConfirmUnlessCutOffAsync(CancellationToken token)
+    {
+        var confirming = Engine.Reads.ConfirmAsync(canGoElsewhere: IsCutOff, token);
+        if (!await WaitUnlessCutOffAsync(confirming).ConfigureAwait(false)) throw new ReplicaUnavailableException("This replica is cut off: ask another one.");
+        await confirming.ConfigureAwait(false);
+    }
+
+    /// <summary>Waits for a read. Returns false as soon as this replica is cut off, because its clients need their time to reach another one.</summary>
+    internal async ValueTask<bool> WaitUnlessCutOffAsync(Task reading)
+    {
+        while (true)
+        {
+            await reading.WaitAsync(TimeSpan.FromMilliseconds(500), TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (reading.IsCompleted) return true;
+            if (!IsStarted || IsCutOff) return false;
+        }
+    }
+
     /// <summary>
     /// Returns the version of a network right after a revision. The answer to a change contains the version that the change produced. Waits if this replica has
     /// not applied the revision yet. For an old revision, returns the oldest version that is still held.

@@ -2,6 +2,7 @@ using Membership.Registry.Throttling;
 using Membership.Registry.Wire;
 using Membership.Web.Http;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 
 namespace Microsoft.AspNetCore.Hosting;
@@ -36,7 +37,9 @@ public static class MembershipListenOptions
 
             using var counted = lease is null ? null : new ConnectionLease(limits.Value, lease);
             connection.Features.Set(counted);
-            if (lease is { IsInReserve: false }) await limits.Value.Arrivals;
+            if (connection.Features.Get<IConnectionHeartbeatFeature>() is { } heartbeat)
+                connection.Features.Set<IConnectionHeartbeatFeature>(new StreamHeartbeat(heartbeat));
+            if (lease is { IsInReserve: false } && !await limits.Value.WaitForTurnAsync(connection)) return;
             await next(connection);
         });
         return listen;

@@ -1,4 +1,6 @@
 using System.Net;
+using System.Net.Http.Headers;
+using System.Text.Json;
 using Membership.Protocol.Signing;
 
 namespace Membership.Client;
@@ -6,44 +8,58 @@ namespace Membership.Client;
 /// <summary>Sends a machine's requests to one host until that host fails, and signs them with the hosts' time. Thread-safe.</summary>
 internal sealed class HostHandler : DelegatingHandler
 {
-    private readonly Uri[] _hosts;
+    /// <summary>The size limit of a response that the client reads, and of an event.</summary>
+    public const int ResponseBytesMax = 16 << 20;
+
+    private static readonly ProductInfoHeaderValue Product = new("Membership", typeof(HostHandler).Assembly.GetName().Version!.ToString(3));
+
+    private readonly HostPath[] _hosts;
     private readonly CorrectedClock _clock;
     private readonly NodeSigningHandler _signer;
     private readonly bool _ownsInner;
-    private Uri _current;
+    private HostPath _current;
 
     public HostHandler(NodeKey key, MachineClientOptions options)
     {
-        _hosts = [.. options.Hosts.Select(host => new Uri(host.GetLeftPart(UriPartial.Path).TrimEnd('/') + '/')).Distinct()];
-        _current = _hosts[Random.Shared.Next(_hosts.Length)];
+        Uri[] urls = [.. options.Hosts.Select(host => new Uri(TextOf(host).TrimEnd('/') + '/')).Distinct()];
+        BaseAddress = urls[0];
+
+        // Each machine has its own order, so the machines of a failed host spread over all the others.
+        _hosts = [.. urls.Shuffle().Select(url => new HostPath(url, options))];
+        _current = Home;
         _clock = new(options.TimeProvider);
         _signer = new(key) { Time = _clock };
         _ownsInner = options.Handler is null;
 
-        // The pings close an HTTP/2 connection that has silently broken. All further requests would otherwise use it, too.
-        InnerHandler = options.Handler ?? new SocketsHttpHandler
-        {
-            AllowAutoRedirect = false,
-            KeepAlivePingDelay = TimeSpan.FromSeconds(12),
-            KeepAlivePingTimeout = TimeSpan.FromSeconds(10),
-        };
+        // A load balancer's cookie would lead each new connection back to the host that has failed.
+        InnerHandler = options.Handler ?? new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false };
     }
 
     /// <summary>The base address of the application's requests. It stands for the current host.</summary>
-    public Uri BaseAddress => _hosts[0];
+    public Uri BaseAddress { get; }
 
-    public Uri Current => Volatile.Read(ref _current);
+    /// <summary>The host that this machine prefers. It is random, so the fleet is balanced while each machine is there.</summary>
+    public HostPath Home => _hosts[0];
+
+    public HostPath Current => Volatile.Read(ref _current);
 
     /// <summary>The time by the hosts' clocks, as far as it is known.</summary>
     public DateTimeOffset Now => _clock.GetUtcNow();
 
-    /// <summary>Moves to the next host, unless another request has already left this one.</summary>
-    public void Leave(Uri host) => Interlocked.CompareExchange(ref _current, _hosts[(Array.IndexOf(_hosts, host) + 1) % _hosts.Length], host);
+    /// <summary>Returns a URL without its password and query.</summary>
+    public static string TextOf(Uri url) => url.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped);
 
-    /// <summary>Sends a request to the host that it names, and corrects the clock if the host rejects its time.</summary>
-    public async Task<HttpResponseMessage> SendToHostAsync(HttpRequestMessage request, bool isSigned, CancellationToken cancel)
+    /// <summary>Moves to the next host, unless another request has already left this one.</summary>
+    public void Leave(HostPath host) => Interlocked.CompareExchange(ref _current, _hosts[(Array.IndexOf(_hosts, host) + 1) % _hosts.Length], host);
+
+    public void ReturnHome() => Volatile.Write(ref _current, Home);
+
+    /// <summary>Sends a request to a host, and corrects the clock if the host rejects its time.</summary>
+    public async Task<HttpResponseMessage> SendToHostAsync(HostPath host, HttpRequestMessage request, bool isSigned, CancellationToken cancel)
     {
+        if (request.Headers.UserAgent.Count == 0) request.Headers.UserAgent.Add(Product);
         if (isSigned) await _signer.SignAsync(request, cancel).ConfigureAwait(false);
+        await host.DirectAsync(request, cancel).ConfigureAwait(false);
         var response = await base.SendAsync(request, cancel).ConfigureAwait(false);
         if (response is not { StatusCode: HttpStatusCode.Unauthorized, Headers.Date: { } date }) return response;
         try
@@ -62,8 +78,15 @@ internal sealed class HostHandler : DelegatingHandler
     /// <summary>Returns the rejection in a response, whose body stays readable. A proxy's response has none.</summary>
     public static async Task<Rejection?> ReadRejectionAsync(HttpResponseMessage response, CancellationToken cancel) =>
         response.Content.Headers.ContentType?.MediaType is "application/json" or "application/problem+json"
-            ? HostJson.FindRejection(HostJson.Parse(await response.Content.ReadAsStringAsync(cancel).ConfigureAwait(false)))
+            ? HostJson.FindRejection(await ReadJsonAsync(response, cancel).ConfigureAwait(false))
             : null;
+
+    /// <exception cref="HttpRequestException">The body exceeds <see cref="ResponseBytesMax"/>.</exception>
+    public static async Task<JsonElement> ReadJsonAsync(HttpResponseMessage response, CancellationToken cancel)
+    {
+        await response.Content.LoadIntoBufferAsync(ResponseBytesMax, cancel).ConfigureAwait(false);
+        return HostJson.Parse(await response.Content.ReadAsStringAsync(cancel).ConfigureAwait(false));
+    }
 
     /// <summary>Sends a request of the application. It is not retried, but the next one goes to another host if this one cannot serve.</summary>
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
@@ -76,16 +99,16 @@ internal sealed class HostHandler : DelegatingHandler
         }
 
         var host = Current;
-        request.RequestUri = new(host.AbsoluteUri + target[BaseAddress.AbsoluteUri.Length..]);
+        request.RequestUri = new(host.Url.AbsoluteUri + target[BaseAddress.AbsoluteUri.Length..]);
         try
         {
-            var response = await SendToHostAsync(request, isSigned: true, cancellationToken).ConfigureAwait(false);
+            var response = await SendToHostAsync(host, request, isSigned: true, cancellationToken).ConfigureAwait(false);
             if (response.StatusCode is HttpStatusCode.BadGateway or HttpStatusCode.ServiceUnavailable or HttpStatusCode.GatewayTimeout) Leave(host);
             return response;
         }
         catch (Exception e) when (e is HttpRequestException or OperationCanceledException)
         {
-            // A handler cannot tell the timeout of its HttpClient from a cancellation.
+            // A handler cannot tell the timeout of its HttpClient from a cancellation. So only the client's own requests judge the connection.
             Leave(host);
             throw;
         }

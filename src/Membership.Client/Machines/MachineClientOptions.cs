@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
 
@@ -7,6 +8,7 @@ namespace Membership.Client;
 public sealed class MachineClientOptions
 {
     /// <summary>The base addresses of the hosts, or of a proxy in front of them. Beyond loopback, they must use HTTPS.</summary>
+    /// <remarks>Their order does not matter. Each client prefers a random one, and returns to it within minutes after a failover.</remarks>
     public required IReadOnlyList<Uri> Hosts { get; set; }
 
     /// <summary>Allows plain HTTP to other machines, where anyone on the network can read the join key. The host needs <c>InsecurePlaintext</c>.</summary>
@@ -39,13 +41,20 @@ public sealed class MachineClientOptions
     public TimeSpan RenewalIntervalMax { get; set; } = TimeSpan.FromMinutes(5);
 
     /// <summary>Sends the requests, and must not follow redirects. The caller disposes it. If null, the client creates its own.</summary>
+    /// <remarks>
+    /// It needs no keep-alive settings. After a failure, a request may ask for HTTP/1.1, and may have an IP address in its URL and the host's name in its
+    /// <c>Host</c> header. The handler must keep both. Turn off its cookies if a load balancer uses them to choose a host.
+    /// </remarks>
     public HttpMessageHandler? Handler { get; set; }
 
     /// <summary>The clock for signatures, timeouts and delays.</summary>
     public TimeProvider TimeProvider { get; set; } = TimeProvider.System;
 
-    /// <summary>Receives a warning for each failed attempt, or is null.</summary>
+    /// <summary>Receives a warning for each failed attempt, or is null. The client ignores its exceptions.</summary>
     public ILogger? Logger { get; set; }
+
+    /// <summary>Returns the addresses of a name. Tests replace it.</summary>
+    internal Func<string, CancellationToken, Task<IPAddress[]>> LookUp { get; set; } = Dns.GetHostAddressesAsync;
 
     /// <summary>Returns a copy that the caller cannot change.</summary>
     internal MachineClientOptions Copy() => (MachineClientOptions)MemberwiseClone();
@@ -56,7 +65,11 @@ public sealed class MachineClientOptions
         if (Hosts is not { Count: > 0 } || Hosts.Any(host => host is not { IsAbsoluteUri: true, Scheme: "http" or "https" }))
             throw new ArgumentException("Hosts needs at least one address, and each must begin with https:// or http://.");
         if (!AllowPlaintextTokens && Hosts.FirstOrDefault(host => host is { Scheme: "http", IsLoopback: false }) is { } exposed)
-            throw new ArgumentException($"{exposed} would receive the join key without TLS. Use https://, or set AllowPlaintextTokens on a trusted network.");
+        {
+            throw new ArgumentException(
+                $"{HostHandler.TextOf(exposed)} would receive the join key without TLS. Use https://, or set AllowPlaintextTokens on a trusted network.");
+        }
+
         ArgumentException.ThrowIfNullOrWhiteSpace(JoinKey);
         ArgumentNullException.ThrowIfNull(EnrolmentRoute);
         ArgumentNullException.ThrowIfNull(PeersRoute);

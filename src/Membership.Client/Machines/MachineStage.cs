@@ -30,6 +30,9 @@ internal sealed record MachineStage(MachineState State)
     /// <summary>Increases whenever the registry may have lost the published values.</summary>
     public int Generation { get; init; }
 
+    /// <summary>Increases whenever the stream must move to another host.</summary>
+    public int Moves { get; init; }
+
     /// <summary>The lease's TTL: zero for a permanent node, and null if the host has not told it.</summary>
     public TimeSpan? Lifetime { get; private init; }
 
@@ -78,6 +81,9 @@ internal sealed record MachineStage(MachineState State)
         // Without a cursor, a host cannot tell a machine that has lost its access from one that never had any.
         MembershipRequestException { Code: Code.JoinTokenInvalid } or HttpRequestException { StatusCode: HttpStatusCode.Forbidden }
             when State is { Cursor: null, Peers.IsEmpty: false } => WithoutAccess().With(Following, failure),
+
+        // Whatever has responded in place of the host may also have swallowed a published value.
+        _ when HostRoutes.IsFalseSuccess(failure) => this with { Generation = Generation + 1 },
 
         // A saved enrolment may lack a property that a new route needs.
         JsonException => this with { IsOwnRegistry = true },

@@ -25,6 +25,7 @@ public sealed record MachineState
     public string? Cursor { get; init; }
 
     /// <summary>True while a stream is open and has delivered the whole list. It is not saved.</summary>
+    /// <remarks>It turns false within about 20 seconds when the host cannot catch up with the leader, and after 25 seconds without an event.</remarks>
     [JsonIgnore]
     public bool IsCurrent { get; internal init; }
 

@@ -6,6 +6,7 @@ namespace Membership.Client;
 /// <summary>The background tasks of a <see cref="MachineClient"/>. Each retries on its own, so that a rejected one cannot hold up the others.</summary>
 internal sealed partial class MachineTasks(MachineClientOptions options, HostRoutes routes, Watched<MachineStage> stage, CancellationToken stop)
 {
+    private const string EnrolmentDenied = "Membership.EnrolmentDenied";
     private const int RenewalsPerLifetime = 3;
     private const double JitterMax = 0.25;
 
@@ -13,11 +14,18 @@ internal sealed partial class MachineTasks(MachineClientOptions options, HostRou
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(8);
 
+    // Kicked machines keep running, and must not load the hosts more than members do.
+    private static readonly TimeSpan RejectedPauseMax = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan AwayMax = TimeSpan.FromMinutes(5);
+
     // A proxy's maintenance page may ask for hours.
     private static readonly TimeSpan RetryAfterMax = TimeSpan.FromMinutes(1);
 
     // A host accepts a signature for two minutes, and the machine's clock may be one minute ahead.
     private static readonly TimeSpan SignatureLifetime = TimeSpan.FromMinutes(3);
+
+    // The pages of an unfinished list, with the access and the cursor that they build on. A slow link would otherwise lose them with each broken stream.
+    private (PeerPages List, object? Access, string? Cursor)? _unfinished;
 
     private TimeProvider Time => options.TimeProvider;
 
@@ -25,7 +33,8 @@ internal sealed partial class MachineTasks(MachineClientOptions options, HostRou
     public Task RunAsync() => Task.WhenAll(
         RepeatAsync(MachineStage.Following, FollowAsync),
         RepeatAsync(MachineStage.Renewing, RenewAsync),
-        RepeatAsync("Presenting the join key", PresentKeyAsync));
+        RepeatAsync("Presenting the join key", PresentKeyAsync),
+        RepeatAsync("Returning to the preferred host", ReturnHomeAsync));
 
     /// <summary>Sends each new value of a route, and the latest one again when the registry may have lost it.</summary>
     public async Task PublishAsync(string route)
@@ -56,7 +65,8 @@ internal sealed partial class MachineTasks(MachineClientOptions options, HostRou
     private async Task RepeatAsync(string task, Func<Action, Task> run)
     {
         var first = new BackOff(PauseMin, PauseMax, Time);
-        var backOff = first;
+        var firstAfterRejection = new BackOff(PauseMin, RejectedPauseMax, Time);
+        var (backOff, afterRejection) = (first, firstAfterRejection);
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         while (!stop.IsCancellationRequested)
         {
@@ -72,17 +82,49 @@ internal sealed partial class MachineTasks(MachineClientOptions options, HostRou
             {
                 // While the machine has no access, only its enrolment matters.
                 stage.Update(now => now.Access is null && task != MachineStage.Following ? now : now.With(task, e));
-                if (options.Logger is { } logger) LogFailure(logger, task, e.Message);
+                Log(logger => LogFailure(logger, task, e.Message));
                 var demanded = e.Data[HostRoutes.RetryAfter] as TimeSpan? ?? TimeSpan.Zero;
-                await backOff.PauseAsync(stop, demanded < RetryAfterMax ? demanded : RetryAfterMax);
+                if (e.Data.Contains(EnrolmentDenied)) await WaitForAdmissionAsync(afterRejection.Next()).ConfigureAwait(false);
+                else await backOff.PauseAsync(stop, demanded < RetryAfterMax ? demanded : RetryAfterMax);
             }
         }
 
         void Succeeded()
         {
-            backOff = first;
+            (backOff, afterRejection) = (first, firstAfterRejection);
             stage.Update(now => now.State.Failure is null ? now : now.With(task, failure: null));
         }
+    }
+
+    // A logger can fail, for example on a full disk. There is nowhere to report that.
+    private void Log(Action<ILogger> write)
+    {
+        try
+        {
+            if (options.Logger is { } logger) write(logger);
+        }
+        catch (Exception)
+        {
+            // The message is lost.
+        }
+    }
+
+    // A first peer shows that an admin has admitted the machine in another way.
+    private async Task WaitForAdmissionAsync(TimeSpan pause)
+    {
+        var hasPeers = !stage.Value.State.Peers.IsEmpty;
+        using var due = new CancellationTokenSource(pause, Time);
+        using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop, due.Token);
+        Task admitted = stage.WaitAsync(next => !hasPeers && !next.State.Peers.IsEmpty, ends.Token);
+        await admitted.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    // After a deployment, the host that was restarted last would otherwise stay without machines.
+    private async Task ReturnHomeAsync(Action succeeded)
+    {
+        await Task.Delay(AwayMax * (1 - (Random.Shared.NextDouble() / 2)), Time, stop).ConfigureAwait(false);
+        if (stage.Value.State is not { IsCurrent: true } state || !await routes.TryReturnHomeAsync(state, stop).ConfigureAwait(false)) return;
+        stage.Update(static now => now with { Moves = now.Moves + 1 });
     }
 
     private async Task PublishChangesAsync(string route, Action succeeded)
@@ -98,8 +140,17 @@ internal sealed partial class MachineTasks(MachineClientOptions options, HostRou
     private async Task EnrolAsync()
     {
         var sentAt = Time.GetTimestamp();
-        var response = await routes.EnrolAsync(stop).ConfigureAwait(false);
-        stage.Update(now => now.Enrolled(response, routes.Cluster, sentAt));
+        try
+        {
+            var response = await routes.EnrolAsync(stop).ConfigureAwait(false);
+            stage.Update(now => now.Enrolled(response, routes.Cluster, sentAt));
+        }
+        catch (MembershipRequestException e) when (HostRoutes.IsDenial(e) && e.Code is not Code.Suspended)
+        {
+            // A suspended machine keeps its short retries, because they renew its lease.
+            e.Data[EnrolmentDenied] = true;
+            throw;
+        }
     }
 
     private async Task FollowAsync(Action succeeded)
@@ -111,23 +162,31 @@ internal sealed partial class MachineTasks(MachineClientOptions options, HostRou
         }
         catch (Exception e)
         {
+            if (HostRoutes.IsLasting(e)) _unfinished = null;
             UpdateFor(start, now => now.Rejected(e));
             throw;
         }
     }
 
-    // It returns when another task has ended the access, or has enrolled the machine in another network.
+    // It returns when another task has ended the access, has enrolled the machine in another network, or has moved it to another host.
     private async Task StreamAsync(MachineStage start, Action succeeded)
     {
-        var list = new PeerPages(start.State, options.IdOfPeer);
+        var continues = _unfinished is { } earlier && earlier.Access == start.Access && earlier.Cursor == start.State.Cursor;
+        var list = continues ? _unfinished!.Value.List : new(start.State, options.IdOfPeer);
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var stream = routes.FollowAsync(start.State, (page, cluster) =>
+        var stream = routes.FollowAsync(start.State with { Cursor = list.Cursor }, (page, cluster) =>
         {
-            if (!list.Add(page)) return;
+            _unfinished = null;
+            if (!list.Add(page))
+            {
+                _unfinished = (list, start.Access, stage.Value.State.Cursor);
+                return;
+            }
+
             UpdateFor(start, now => now.Listed(list, cluster));
             succeeded();
         }, ends.Token);
-        await Task.WhenAny(stream, stage.WaitAsync(now => now.Access != start.Access, ends.Token)).ConfigureAwait(false);
+        await Task.WhenAny(stream, stage.WaitAsync(now => now.Access != start.Access || now.Moves != start.Moves, ends.Token)).ConfigureAwait(false);
         var isReplaced = !stream.IsCompleted;
         await ends.CancelAsync().ConfigureAwait(false);
         await stream.ConfigureAwait(isReplaced ? ConfigureAwaitOptions.SuppressThrowing : ConfigureAwaitOptions.None);
@@ -142,10 +201,10 @@ internal sealed partial class MachineTasks(MachineClientOptions options, HostRou
         {
             await EnrolAsync().ConfigureAwait(false);
         }
-        catch (Exception e) when (HostRoutes.IsLasting(e) && !stage.Value.State.Peers.IsEmpty)
+        catch (Exception e) when (HostRoutes.IsDenial(e) && !stage.Value.State.Peers.IsEmpty)
         {
             stage.Update(static now => now with { HasPresentedKey = true });
-            if (options.Logger is { } logger) LogRejectedKey(logger, e.Message);
+            Log(logger => LogRejectedKey(logger, e.Message));
         }
 
         succeeded();

@@ -5,14 +5,14 @@ using Membership.Protocol.Commands;
 
 namespace Membership.Client;
 
-/// <summary>Builds the list of peers from the pages of one stream. Not thread-safe.</summary>
+/// <summary>Builds the list of peers from the pages of a stream, or of several that continue one another. Not thread-safe.</summary>
 internal sealed class PeerPages(MachineState start, Func<JsonElement, NodeId> idOf)
 {
     public ImmutableSortedDictionary<NodeId, JsonElement> Peers { get; private set; } = start.Peers;
 
     public JsonElement? Self { get; private set; } = start.Self;
 
-    public string? Cursor { get; private set; }
+    public string? Cursor { get; private set; } = start.Cursor;
 
     /// <inheritdoc cref="MachineStage.Lifetime"/>
     public TimeSpan? Lifetime { get; private set; }

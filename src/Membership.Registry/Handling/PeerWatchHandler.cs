@@ -15,8 +15,8 @@ namespace Membership.Registry.Handling;
 
 /// <summary>Answers <c>watch_peers</c> with a page as soon as the peers differ from the cursor. If the client asked for them, further pages follow.</summary>
 /// <remarks>
-/// Source: reference/queries.md. The replica confirms its state before the first page, and before each empty one. Each page waits for its turn
-/// among all streams. Thread-safe.
+/// Source: reference/queries.md. The replica confirms its state before the first page, and again after each wait, however many pages it has sent
+/// meanwhile. Each page waits for its turn among all streams. Thread-safe.
 /// </remarks>
 internal sealed class PeerWatchHandler(
     MembershipReplica replica, QueryHandler queries, Authenticator authenticator, Gate gate, TimeProvider time, ILogger logger)
@@ -24,6 +24,7 @@ internal sealed class PeerWatchHandler(
     // A stream holds its page until the client has taken it, and thousands may receive their lists at once. Further pages cost such a stream no request.
     private const int FollowedListBytes = 48 * 1024;
 
+    private readonly StreamChecks _checks = new(replica.ConfirmUnlessCutOffAsync, time);
     private readonly PeerPages _pages = new(replica, Math.Min(ProcessResources.Own.BufferBytes, 64L << 20));
 
     /// <summary>Sends all pages except the last one. Writes the last page as the answer, and returns the caller's identity.</summary>
@@ -90,15 +91,17 @@ internal sealed class PeerWatchHandler(
     {
         var (watch, identity, rendering, send) = consumer;
         var wait = TimeSpan.FromMilliseconds(send is null ? watch.WaitMs : Math.Max(watch.WaitMs, WatchHandler.FollowedWaitMinMs));
-        var (isDue, since) = (watch.IsFollowed || watch.WaitMs == 0, time.GetTimestamp());
+        var isDue = watch.IsFollowed || watch.WaitMs == 0;
         NodeId[]? seen = null;
         Func<Event, bool> follows = e => Selects(watch.Selection, e) && !PeerStream.IsOutOfSight(e, watch.Selection.Node, seen);
         var required = OtherRequiredNetworks(consumer);
-        using var timeout = new PageTimeout(time, token);
+        using var period = new StreamWait(_checks, wait, isFollowed: send is not null, time, token);
+        if (!isDue) period.Restart();
         await replica.Delivery.WaitForTurnAsync(watch.Selection.Node).ConfigureAwait(false);
         while (true)
         {
             token.ThrowIfCancellationRequested();
+            isDue |= period.IsConfirmed();
             var read = await ReadAsync(consumer, cursor, token).ConfigureAwait(false);
 
             // An actor without a key version stands for the node with any key.
@@ -130,20 +133,19 @@ internal sealed class PeerWatchHandler(
             {
                 await send!(writer.Json).ConfigureAwait(false);
                 writer.Rest();
-                since = time.GetTimestamp();
+
+                // Only a confirmed page restarts the wait, because a lagging replica can keep sending old changes.
+                if (isDue) period.Restart();
             }
 
-            var left = wait - time.GetElapsedTime(since);
-            isDue = left <= TimeSpan.Zero;
-            if (isDue || !replica.HasLeader) await replica.ConfirmForClientAsync(token).ConfigureAwait(false);
-            cursor = next;
-            if (isDue || !next.ListedUntil.IsNobody)
+            (isDue, cursor) = (false, next);
+            if (!next.ListedUntil.IsNobody)
             {
                 await replica.Delivery.WaitForTurnAsync(watch.Selection.Node).ConfigureAwait(false);
                 continue;
             }
 
-            var end = timeout.Begin(TimeSpan.FromMilliseconds(Math.Clamp(expiry - replica.ClockMs ?? long.MaxValue, 1, (long)left.TotalMilliseconds + 1)));
+            var end = period.Begin(expiry - replica.ClockMs);
             replica.Meter.WatchConsumers.Add(1);
             try
             {

@@ -24,7 +24,11 @@ internal sealed class WatchHandler(
     /// <summary>The minimum wait for events before the replica sends a further page without events. It limits the rate of such pages.</summary>
     public const int FollowedWaitMinMs = 1_000;
 
+    // A lagging replica can keep sending old events, and would then never have an empty page to confirm.
+    private static readonly TimeSpan UnconfirmedMax = TimeSpan.FromSeconds(10);
+
     private readonly WatchAnswers _answers = new(replica);
+    private long _confirmedAt = time.GetTimestamp();
     private string? _cluster;
 
     /// <summary>Sends all pages except the last one. Writes the last page as the answer, and returns the caller's identity.</summary>
@@ -66,6 +70,7 @@ internal sealed class WatchHandler(
         using var wait = new PageTimeout(time, token);
         while (true)
         {
+            if (time.GetElapsedTime(Volatile.Read(ref _confirmedAt)) >= UnconfirmedMax) await ConfirmAsync(watch, token).ConfigureAwait(false);
             if (await FindRefusalAsync(watch, identity.Actor, token).ConfigureAwait(false) is { } refusal)
             {
                 writer.WriteError(new(refusal));
@@ -118,7 +123,13 @@ internal sealed class WatchHandler(
     // includes every acknowledged change. The events of a revision become available shortly after its state, so the method waits for them.
     private async ValueTask<ulong> ConfirmAsync(Watch watch, CancellationToken token)
     {
-        if (watch.Consistency == Consistency.Linearizable) await replica.ConfirmForClientAsync(token).ConfigureAwait(false);
+        if (watch.Consistency == Consistency.Linearizable)
+        {
+            var askedAt = time.GetTimestamp();
+            await replica.ConfirmForClientAsync(token).ConfigureAwait(false);
+            Volatile.Write(ref _confirmedAt, askedAt);
+        }
+
         var revision = replica.Revision;
         while (replica.Events.NextRevision is var next && next <= revision) await replica.Events.WaitForRevisionAsync(next, token).ConfigureAwait(false);
         return revision;

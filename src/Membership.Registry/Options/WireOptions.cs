@@ -25,7 +25,7 @@ public sealed record WireOptions
     {
         // The other files are for the runtime, the data folder and the other replicas.
         var files = Math.Max(process.OpenFiles / 2, process.OpenFiles - 1024);
-        ConnectionsMax = (int)Math.Clamp(Math.Min(process.HeapBytes / (128 << 10), files), 16, 10_000);
+        ConnectionsMax = (int)Math.Clamp(Math.Min(process.HeapBytes / (128 << 10), files), 16, 1_000_000);
         ConnectionsPerSourceMax = ConnectionsMax / 2;
         InFlightPerSourceMax = (int)Math.Clamp(process.HeapBytes / (32 << 10), 1024, 65_536);
         UnansweredBytesMax = Math.Min(process.BufferBytes, 256L << 20);

@@ -1,6 +1,7 @@
 using System.Net;
 using Membership.Registry.Wire;
 using Membership.Replication.Telemetry;
+using Microsoft.AspNetCore.Connections;
 
 namespace Membership.Registry.Throttling;
 
@@ -11,8 +12,13 @@ namespace Membership.Registry.Throttling;
 /// <remarks>Thread-safe. Sources without connections are removed. A request without an address has no limit.</remarks>
 internal sealed class SourceLimits(WireOptions options, TimeProvider? time = null, LimitReached? report = null)
 {
+    // A client may close its side right after its request, and still read the response.
+    private static readonly TimeSpan PromptTurn = TimeSpan.FromSeconds(1);
+
     /// <summary>The reason for aborting a connection that had to make room.</summary>
     public const string Evicted = "The place of the connection is needed. It has shown no credential, or is beyond its caller's share.";
+
+    public const string WaitedTooLong = "The connection has waited too long for its turn.";
 
     private readonly Lock _sync = new();
     private readonly TimeProvider _time = time ?? TimeProvider.System;
@@ -35,6 +41,27 @@ internal sealed class SourceLimits(WireOptions options, TimeProvider? time = nul
 
     /// <summary>A counted connection waits here before its TLS handshake and first request.</summary>
     public Turnstile Arrivals { get; } = new();
+
+    /// <summary>The longest wait of a new connection. It leaves a machine 8 of its 20 seconds for the handshake and the response. Tests shorten it.</summary>
+    public TimeSpan ArrivalWaitMax { get; set; } = TimeSpan.FromSeconds(12);
+
+    /// <summary>Waits for a new connection's turn. Returns false, and closes it, if its handshake would be wasted because the client has given up.</summary>
+    public async ValueTask<bool> WaitForTurnAsync(ConnectionContext connection)
+    {
+        // The client waits in real time.
+        var arrivedAt = TimeProvider.System.GetTimestamp();
+        await Arrivals;
+        var waited = TimeProvider.System.GetElapsedTime(arrivedAt);
+        var hasLeft = connection.ConnectionClosed.IsCancellationRequested && waited >= PromptTurn;
+        if (waited >= ArrivalWaitMax || hasLeft)
+        {
+            connection.Abort(new(WaitedTooLong));
+            return false;
+        }
+
+        connection.Transport = new ArrivingPipe(connection.Transport, Arrivals);
+        return true;
+    }
 
     /// <summary>The number of connections, without those in the reserve.</summary>
     public int Connections => Volatile.Read(ref _connections);

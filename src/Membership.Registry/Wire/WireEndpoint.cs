@@ -38,7 +38,7 @@ internal sealed class WireEndpoint : ConnectionHandler, IAsyncDisposable
         _services.TlsFailures.SetClient(AddressOf(connection));
         try
         {
-            if (lease is { IsInReserve: false }) await _services.Limits.Sources.Arrivals;
+            if (lease is { IsInReserve: false } && !await _services.Limits.Sources.WaitForTurnAsync(connection).ConfigureAwait(false)) return;
             if (hasRoom) await next(connection).ConfigureAwait(false);
             else await RefuseAsync(connection).ConfigureAwait(false);
         }

@@ -1,4 +1,6 @@
+using System.Diagnostics;
 using Microsoft.Extensions.Logging;
+using ThreadState = System.Diagnostics.ThreadState;
 
 namespace Membership.Replication.Telemetry;
 
@@ -13,6 +15,7 @@ internal sealed class ThreadPoolMonitor : IThreadPoolWorkItem
 
     // A health check or a collection of metrics runs in the pool, and so only after the delay.
     private static readonly TimeSpan Memory = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RunnableCountKept = TimeSpan.FromMilliseconds(100);
 
     private readonly Lock _sync = new();
     private readonly List<Guest> _guests = [];
@@ -22,6 +25,8 @@ internal sealed class ThreadPoolMonitor : IThreadPoolWorkItem
     private volatile bool _isProbing;
     private (TimeSpan Delay, long At) _longest;
     private long? _starvedAt;
+    private long _completedAtProbe;
+    private (int Count, long At) _runnable;
 
     private ThreadPoolMonitor()
     {
@@ -91,6 +96,7 @@ internal sealed class ThreadPoolMonitor : IThreadPoolWorkItem
             if (!_isProbing && ThreadPool.PendingWorkItemCount > 0)
             {
                 (_isProbing, delay) = (true, TimeSpan.Zero);
+                Volatile.Write(ref _completedAtProbe, ThreadPool.CompletedWorkItemCount);
                 ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
             }
 
@@ -104,6 +110,21 @@ internal sealed class ThreadPoolMonitor : IThreadPoolWorkItem
             Look(passed, delay, total - completed, logger: null);
             completed = total;
         }
+    }
+
+    // The process's CPU usage would not do, because other processes may take most of the CPUs. Work that never ends needs more threads even so.
+    private bool LacksCpu(int busy)
+    {
+        if (ThreadPool.CompletedWorkItemCount == Volatile.Read(ref _completedAtProbe)) return false;
+        if (TimeProvider.System.GetElapsedTime(_runnable.At) >= RunnableCountKept) _runnable = (CountRunnable(), TimeProvider.System.GetTimestamp());
+        return _runnable.Count >= Math.Max(Environment.ProcessorCount, busy / 2);
+    }
+
+    // This thread is one of them.
+    private static int CountRunnable()
+    {
+        using var process = Process.GetCurrentProcess();
+        return process.Threads.Cast<ProcessThread>().Count(thread => thread.ThreadState is ThreadState.Running or ThreadState.Ready) - 1;
     }
 
     private bool HasGuests()
@@ -124,7 +145,7 @@ internal sealed class ThreadPoolMonitor : IThreadPoolWorkItem
             ThreadPool.GetAvailableThreads(out var available, out _);
             busy = most - available;
             var look = new PoolLook(passed, delay, before, busy, ThreadPool.PendingWorkItemCount, completed, OverloadSignal.Shared.IsRaised);
-            after = _rule.Choose(look, guest?.ExtraMax ?? 0);
+            after = _rule.Choose(look with { LacksCpu = () => LacksCpu(look.Busy) }, guest?.ExtraMax ?? 0);
             if (after != before && !ThreadPool.SetMinThreads(after = Math.Min(after, most), ports)) after = before;
             _rule.OnSet(after);
 

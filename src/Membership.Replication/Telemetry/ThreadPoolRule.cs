@@ -8,7 +8,11 @@ namespace Membership.Replication.Telemetry;
 /// <param name="Pending">The work items that wait.</param>
 /// <param name="Completed">The work items that have ended since the previous observation.</param>
 /// <param name="IsOverloaded">See <see cref="OverloadSignal"/>.</param>
-internal readonly record struct PoolLook(TimeSpan Passed, TimeSpan Delay, int Minimum, int Busy, long Pending, long Completed, bool IsOverloaded = false);
+internal readonly record struct PoolLook(TimeSpan Passed, TimeSpan Delay, int Minimum, int Busy, long Pending, long Completed, bool IsOverloaded = false)
+{
+    /// <summary>Returns true when work items keep ending, and the busy threads wait for a CPU instead of being blocked. It is slow, so ask it last.</summary>
+    public Func<bool> LacksCpu { get; init; } = static () => false;
+}
 
 /// <summary>Chooses the minimum of the thread pool, so that blocked threads of the host do not delay heartbeats and votes. Not thread-safe.</summary>
 internal sealed class ThreadPoolRule
@@ -50,6 +54,9 @@ internal sealed class ThreadPoolRule
         // Under overload, short delays are normal. More threads would take CPU time from Raft, the GC and the JIT compiler.
         var delayMax = look.IsOverloaded ? HarmfulDelay : DelayMax;
         var lacksThreads = look.Delay >= delayMax && look.Busy >= look.Minimum && look.Completed * BlockingItemMin < look.Busy * look.Passed;
+
+        // Handshakes take as long as blocking calls, and each added thread would make them take longer still.
+        lacksThreads = lacksThreads && !look.LacksCpu();
         _calm = lacksThreads ? TimeSpan.Zero : _calm + look.Passed;
         if (_calm >= HarmfulDelay) _step = StepMin;
         if (lacksThreads) _chosen = look.Busy + TakeStep(look);

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Membership.Protocol.Answers;
 using Membership.Registry;
 using Membership.Registry.Requests;
@@ -19,6 +20,10 @@ internal sealed class CommandEndpoint(IServiceProvider services)
     /// <summary>The route parameter with the name of the command.</summary>
     public const string Command = "command";
 
+    // A reconnect takes about 3 ms of the hosts' CPU time. A machine that connected early has heard of fewer others, so the figure has a margin.
+    private const int ReconnectCostMs = 5;
+    private const int SpreadMaxMs = 30_000;
+
     private readonly Lazy<RegistryHandlers> _handlers = new(services.GetRequiredService<RegistryHandlers>);
     private readonly HttpAdmission _admission = new(services);
     private readonly CancellationToken _stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
@@ -38,6 +43,8 @@ internal sealed class CommandEndpoint(IServiceProvider services)
     public Task FollowPeersAsync(HttpContext context, PeerRoute route)
     {
         context.Response.Headers[Client.HostRoutes.ClusterHeader] = _handlers.Value.Replica.ClusterId;
+        var spreadMs = Math.Min(SpreadMaxMs, Limits.Sources.Connections * ReconnectCostMs / Environment.ProcessorCount);
+        context.Response.Headers[Client.HostRoutes.SpreadHeader] = spreadMs.ToString(CultureInfo.InvariantCulture);
         return _admission.ServeAsync(context, _ => ServeAsync(context, PeerRoute.Command, route));
     }
 

@@ -26,8 +26,6 @@ internal sealed class NodeSignatureHandler(
     // The state machine knows a signature by this client, to which its second is added.
     private const ulong FirstSession = 0x9421UL << 48;
 
-    private static readonly TimeSpan CutOffCheckInterval = TimeSpan.FromMilliseconds(500);
-
     private static readonly Refusal Replay = Refusal.Replay with
     {
         Detail = "The signature was used before, or too many later ones of the node were. Sign each attempt again, with a new nonce.",
@@ -69,7 +67,7 @@ internal sealed class NodeSignatureHandler(
     {
         if (!replica.IsStarted) return Unavailable;
         var reading = replica.TryReadAsync((key, TimeProvider.GetUtcNow().ToUnixTimeMilliseconds()), FindSigner, Context.RequestAborted);
-        if (!await WaitUnlessCutOffAsync(reading)) return Unavailable;
+        if (!await replica.WaitUnlessCutOffAsync(reading)) return Unavailable;
         var read = await reading;
         if (read.Code == Code.Unavailable) return Unavailable;
         if (PeerRequests.IsForOtherRegistry(Context, replica, isSignerKnown: read.Answer is not null)) return OtherRegistry;
@@ -114,16 +112,5 @@ internal sealed class NodeSignatureHandler(
         var found = new Viewer(state, Actor.Admin()).At(of.Now).GetNode(new CredentialRecords(state).FindNode(of.Key) ?? NodeId.Nobody);
         if (found.Answer is not { Networks.IsEmpty: false } node) return found;
         return node.Networks.All(network => state.Tables.IsSuspended(network, node.Id)) ? found with { Answer = node with { IsSuspended = true } } : found;
-    }
-
-    // A proxy keeps choosing a host that is cut off, and its machines need the rest of their lease to reach another one. During a failover, waiting is better.
-    private async ValueTask<bool> WaitUnlessCutOffAsync(Task reading)
-    {
-        while (true)
-        {
-            await reading.WaitAsync(CutOffCheckInterval, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (reading.IsCompleted) return true;
-            if (!replica.IsStarted || replica.IsCutOff) return false;
-        }
     }
 }

@@ -49,7 +49,8 @@ internal sealed class HttpAdmission
     }
 
     /// <summary>Frees the place of a request that has become a stream. Otherwise the streams from a proxy's address would keep all requests out.</summary>
-    public static void BeginStream(HttpContext context) => (context.Items[typeof(RequestPlace)] as RequestPlace)?.Dispose();
+    public static void BeginStream(HttpContext context) =>
+        (context.Items[typeof(RequestPlace)] as RequestPlace)?.BeginStream(context.Features.Get<IConnectionHeartbeatFeature>() as StreamHeartbeat);
 
     /// <summary>Sets the status and the headers of an answer.</summary>
     public static void Describe(HttpResponse response, RegistryAnswer answer)
@@ -71,6 +72,7 @@ internal sealed class HttpAdmission
     public static void CloseIfUnavailable(HttpContext context, Code? code)
     {
         if (code is not (Code.Unavailable or Code.OutcomeUnknown)) return;
+        if (!ClosingPace.Shared.MayClose(HttpConnectionState.Of(context).SeenAt)) return;
         if (HasOwnConnection(context)) context.Response.Headers.Connection = "close";
         else context.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
     }
@@ -198,9 +200,17 @@ internal sealed class HttpAdmission
     private sealed class RequestPlace(SourceLease? lease) : IDisposable
     {
         private bool _isFree;
+        private StreamHeartbeat? _heartbeat;
+
+        public void BeginStream(StreamHeartbeat? heartbeat)
+        {
+            Dispose();
+            (_heartbeat = heartbeat)?.BeginStream();
+        }
 
         public void Dispose()
         {
+            Interlocked.Exchange(ref _heartbeat, null)?.EndStream();
             if (Interlocked.Exchange(ref _isFree, true)) return;
             lease?.EndRequest();
         }

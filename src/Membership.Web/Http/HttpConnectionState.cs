@@ -9,6 +9,9 @@ internal sealed class HttpConnectionState
 {
     private static readonly object Key = new();
 
+    /// <summary>The system's timestamp of the first request that needed this state.</summary>
+    public long SeenAt { get; } = TimeProvider.System.GetTimestamp();
+
     /// <summary>The last valid admin token; null for none. Its checks are not delayed while other clients at the same address guess tokens.</summary>
     public string? ValidToken { get; set; }
 

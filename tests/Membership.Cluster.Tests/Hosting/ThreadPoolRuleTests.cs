@@ -29,6 +29,19 @@ public sealed class ThreadPoolRuleTests
     }
 
     [Fact]
+    public void Threads_that_wait_for_a_CPU_get_no_company_and_are_no_starvation()
+    {
+        var saturated = Blocked with { Completed = 5, LacksCpu = () => true };
+        Assert.Equal((2, false), (_rule.Choose(saturated, 256), _rule.IsStarved));
+        Assert.Equal((2, false), (_rule.Choose(saturated, 0), _rule.IsStarved));
+        Assert.Equal(10, _rule.Choose(saturated with { LacksCpu = () => false }, 256));
+    }
+
+    [Fact]
+    public void A_pool_without_delay_does_not_pay_for_the_look_at_its_threads() =>
+        Assert.Equal(2, _rule.Choose(Blocked with { Delay = TimeSpan.Zero, LacksCpu = () => throw new InvalidOperationException() }, 256));
+
+    [Fact]
     public void An_overloaded_process_gets_threads_only_after_a_long_wait()
     {
         Assert.Equal(2, _rule.Choose(Blocked with { IsOverloaded = true, Delay = TimeSpan.FromMilliseconds(200) }, 256));

@@ -63,6 +63,8 @@ internal sealed class EntranceClient(Socket socket, bool isHttp) : IDisposable
         }
     }
 
+    public void EndSending() => socket.Shutdown(SocketShutdown.Send);
+
     public void Dispose() => _stream.Dispose();
 
     private static Code? CodeOf(byte[] json) => Answer.TryParse(json, out var answer) ? answer.Code : throw new InvalidDataException("Not an answer.");

@@ -280,7 +280,8 @@ public sealed class LimitTableTests(SharedReplica shared)
     [Theory]
     [InlineData(192L << 20, 1 << 20, 1_536, 16L << 20)]
     [InlineData(16L << 30, 1_024, 512, 256L << 20)]
-    [InlineData(16L << 30, 1 << 20, 10_000, 256L << 20)]
+    [InlineData(16L << 30, 1 << 20, 131_072, 256L << 20)]
+    [InlineData(256L << 30, 1 << 20, 1_000_000, 256L << 20)]
     public void Default_limits_follow_the_heap_and_the_open_files(long heap, long files, int connections, long bytes)
     {
         var limits = new WireOptions(new Replication.ProcessResources(heap, files)) { EndPoint = Usual.EndPoint };

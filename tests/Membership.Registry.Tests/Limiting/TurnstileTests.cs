@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
+using System.IO.Pipelines;
 using System.Net;
 using Membership.Registry.Tests.Handlers;
 using Membership.Registry.Throttling;
+using Microsoft.AspNetCore.Connections;
 
 namespace Membership.Registry.Tests.Limiting;
 
@@ -9,6 +11,8 @@ namespace Membership.Registry.Tests.Limiting;
 [Collection(SharedReplicaCollection.Name)]
 public sealed class TurnstileTests(SharedReplica shared)
 {
+    private static readonly TimeSpan LongWait = TimeSpan.FromSeconds(1.1);
+
     private readonly ConcurrentQueue<IThreadPoolWorkItem> _pool = [];
 
     public static TheoryData<string> Entrances => LimitTableTests.Entrances;
@@ -64,14 +68,80 @@ public sealed class TurnstileTests(SharedReplica shared)
         await Wait.UntilAsync(() => answer.IsCompleted || !_pool.IsEmpty, "a turn or an answer");
         Assert.False(answer.IsCompleted);
 
+        // The request may arrive after the first turn, and then needs another.
+        entrance.Server.Services.Limits.Sources.Arrivals.Schedule = turn => ThreadPool.UnsafeQueueUserWorkItem(turn, preferLocal: false);
         await Task.Run(RunTurn);
 
         Assert.Equal(Code.Ok, await answer);
+    }
+
+    [Theory]
+    [InlineData(Entrance.Tcp)]
+    [InlineData(Entrance.Api)]
+    public async Task A_connection_that_has_waited_too_long_is_closed_unread(string name)
+    {
+        await using var entrance = await Entrance.StartAsync(name, shared.Host, new() { EndPoint = new(IPAddress.Loopback, 0) });
+        var sources = entrance.Server.Services.Limits.Sources;
+        sources.ArrivalWaitMax = TimeSpan.Zero;
+        using var late = await entrance.ConnectAsync();
+        Assert.Null(await late.AskAsync(entrance.Small()));
+        await Wait.UntilAsync(() => sources.Connections == 0, "its place to be free");
+
+        sources.ArrivalWaitMax = Wait.Limit;
+        using var prompt = await entrance.ConnectAsync();
+        Assert.Equal(Code.Ok, await prompt.AskAsync(entrance.Small()));
+    }
+
+    // The client shuts down its side after its request, and so could still see a response. The port measures the wait in real time.
+    [Theory]
+    [InlineData(Entrance.Tcp)]
+    [InlineData(Entrance.Api)]
+    public async Task A_connection_whose_client_has_left_during_a_long_wait_is_aborted(string name)
+    {
+        await using var entrance = await Entrance.StartAsync(name, shared.Host, new() { EndPoint = new(IPAddress.Loopback, 0) });
+        var sources = entrance.Server.Services.Limits.Sources;
+        (sources.Arrivals.Schedule, sources.ArrivalWaitMax) = (_pool.Enqueue, Wait.Limit);
+        using var client = await entrance.ConnectAsync();
+        await client.SendAsync(entrance.Small());
+        client.EndSending();
+        await Wait.UntilAsync(() => !_pool.IsEmpty, "the wait");
+        await Task.Delay(LongWait);
+
+        await Task.Run(RunTurn);
+
+        Assert.Null(await client.ReceiveAsync());
+        await Wait.UntilAsync(() => sources.Connections == 0, "its place to be free");
+    }
+
+    [Fact]
+    public async Task After_a_long_wait_only_a_client_that_is_still_there_gets_its_turn()
+    {
+        var sources = new SourceLimits(new() { EndPoint = new(IPAddress.Loopback, 0) }) { ArrivalWaitMax = Wait.Limit };
+        sources.Arrivals.Schedule = _pool.Enqueue;
+
+        // Abort uses these contexts later, in the pool, so they are not disposed.
+        DefaultConnectionContext gone = new() { ConnectionClosed = new(canceled: true) }, patient = new();
+        patient.Transport = new ClosedTransport();
+        Task<bool>[] turns = [sources.WaitForTurnAsync(gone).AsTask(), sources.WaitForTurnAsync(patient).AsTask()];
+        await Task.Delay(LongWait);
+
+        RunTurn();
+        RunTurn();
+
+        var admitted = await Task.WhenAll(turns);
+        Assert.Equal([false, true], admitted);
     }
 
     private void RunTurn()
     {
         Assert.True(_pool.TryDequeue(out var turn));
         turn.Execute();
+    }
+
+    private sealed class ClosedTransport : IDuplexPipe
+    {
+        public PipeReader Input { get; } = PipeReader.Create(Stream.Null);
+
+        public PipeWriter Output { get; } = PipeWriter.Create(Stream.Null);
     }
 }

@@ -1,8 +1,4 @@
-using System.Collections.Concurrent;
-using System.IO.Pipelines;
 using System.Net;
-using System.Net.Http.Json;
-using System.Text;
 using Membership.Client;
 using Membership.Protocol.Signing;
 
@@ -59,7 +55,7 @@ public sealed class MachinePaceTests : IDisposable
     [Fact]
     public async Task It_publishes_a_change_at_once_and_renews_while_the_host_rejects_another_value()
     {
-        _host.Reject = request => request.RequestUri!.AbsolutePath == "/bad" ? new(HttpStatusCode.BadRequest) : null;
+        _host.Reject = request => request.RequestUri!.AbsolutePath == "/bad" ? ScriptedHost.Coded(HttpStatusCode.BadRequest, "invalid_argument") : null;
         await using var machine = await StartAsync();
 
         machine.Publish("bad", "x");
@@ -71,7 +67,7 @@ public sealed class MachinePaceTests : IDisposable
 
         await PassAsync(machine, 10);
         await Wait.UntilAsync(() => _host.Count(Renewal) == 1, "the renewal");
-        Assert.True(machine.Current is { IsCurrent: true, Failure: HttpRequestException { StatusCode: HttpStatusCode.BadRequest } });
+        Assert.True(machine.Current is { IsCurrent: true, Failure: MembershipRequestException { Code: Code.InvalidArgument } });
         Assert.Single(_host.Requests.DistinctBy(request => request.Uri.Host));
     }
 
@@ -101,6 +97,43 @@ public sealed class MachinePaceTests : IDisposable
         Assert.InRange((_host.Requests.ElementAt(1).At - _host.Requests.First().At).TotalSeconds, expected, 3600);
     }
 
+    [Theory]
+    [InlineData("join_token_invalid", true)]
+    [InlineData("suspended", false)]
+    [InlineData("rate_limited", false)]
+    [InlineData("OfSomeGateway", false)]
+    [InlineData(null, false)]
+    public async Task Only_a_denied_enrolment_backs_off_to_minutes(string? code, bool isDenied)
+    {
+        _host.Reject = _ => ScriptedHost.Coded(HttpStatusCode.Forbidden, code);
+        await using var machine = Start();
+
+        await _host.Time.RunUntilAsync(() => _host.Count("/enrol") >= 15, TimeSpan.FromSeconds(4), "the retries");
+
+        // The clock can run ahead of the client, which lengthens single pauses.
+        var times = _host.Requests.Select(request => request.At).Skip(10).ToList();
+        var shortest = times.Zip(times.Skip(1), (one, next) => (next - one).TotalSeconds).Min();
+        Assert.InRange(shortest, isDenied ? 90 : 4, isDenied ? 200 : 20);
+    }
+
+    [Theory]
+    [InlineData(Renewal)]
+    [InlineData("/peers")]
+    [InlineData("/at")]
+    public async Task A_member_keeps_short_retries_after_a_lasting_rejection(string route)
+    {
+        _host.Reject = request => request.RequestUri!.AbsolutePath == route ? ScriptedHost.Coded(HttpStatusCode.Forbidden, "not_authorized") : null;
+        _host.Lifetime = 30;
+        await using var machine = Start();
+        machine.Publish("at", "1");
+
+        // Thirty attempts with pauses of up to three minutes would take over half an hour.
+        var start = _host.Time.GetUtcNow();
+        await _host.Time.RunUntilAsync(() => _host.Count(route) >= 30, TimeSpan.FromSeconds(2), "the retries");
+
+        Assert.InRange(_host.Time.GetUtcNow() - start, TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(15));
+    }
+
     [Fact]
     public async Task It_leaves_a_silent_host_with_its_peers_and_resumes_at_the_other()
     {
@@ -115,6 +148,29 @@ public sealed class MachinePaceTests : IDisposable
         Assert.Single(machine.Current.Peers);
     }
 
+    // A broken stream is retried after at most 0.25 s otherwise.
+    [Theory]
+    [InlineData(true, "https://a.invalid", "https://b.invalid")]
+    [InlineData(false, "https://proxy.invalid")]
+    public async Task The_machines_of_a_large_host_spread_their_move_over_the_time_that_it_names(bool spreads, params string[] hosts)
+    {
+        const int Machines = 40;
+        var brokenAt = _host.Time.GetUtcNow();
+        _host.Reject = request => request.Method == HttpMethod.Get && _host.Time.GetUtcNow() == brokenAt ? EndingStream() : null;
+        _host.IsSilent = request => request.Method == HttpMethod.Get && _host.Time.GetUtcNow() != brokenAt;
+        MachineClient[] fleet = [.. Enumerable.Range(0, Machines).Select(_ => new MachineClient(_key, _host.Options(hosts)))];
+        await Wait.UntilAsync(() => fleet.All(machine => machine.Current.Failure is not null), "the streams to break");
+
+        await _host.Time.RunUntilAsync(() => _host.Count("/peers") >= 2 * Machines, TimeSpan.FromSeconds(0.1), "the retries");
+
+        Assert.Equal(spreads, fleet.Any(machine => machine.Current.Failure!.Data[HostRoutes.RetryAfter] is TimeSpan { TotalSeconds: > 10 }));
+        if (spreads) Assert.True(_host.Time.GetUtcNow() - brokenAt > TimeSpan.FromSeconds(10));
+        foreach (var machine in fleet) await machine.DisposeAsync();
+
+        static HttpResponseMessage EndingStream() =>
+            new() { Content = new StringContent("", encoding: null, "text/event-stream"), Headers = { { HostRoutes.SpreadHeader, "19000" } } };
+    }
+
     [Fact]
     public async Task A_partial_list_changes_nothing_and_a_rejected_renewal_ends_the_access()
     {
@@ -123,7 +179,7 @@ public sealed class MachinePaceTests : IDisposable
         await _host.SendAsync("""{"peers":[{"Node":"9"}],"removed":[],"cursor":"whole"}""");
         Assert.Equal([8u, 9u], (await machine.ReadChangesAsync().FirstAsync(state => state.Peers.Keys.First().Value != 1)).Peers.Keys.Select(id => id.Value));
 
-        _host.Reject = _ => new(HttpStatusCode.Unauthorized) { Content = JsonContent.Create(new { code = "unknown_signer" }) };
+        _host.Reject = _ => ScriptedHost.Coded(HttpStatusCode.Unauthorized, "unknown_signer");
         _host.Time.Advance(TimeSpan.FromSeconds(10));
 
         await Wait.UntilAsync(() => machine.Current is { Peers.IsEmpty: true, IsCurrent: false } && _host.Count("/enrol") >= 2, "the end of the access");
@@ -142,8 +198,7 @@ public sealed class MachinePaceTests : IDisposable
         Assert.All(invalid, options => Assert.ThrowsAny<ArgumentException>(() => new MachineClient(_key, options)));
     }
 
-    private MachineClient Start() =>
-        new(_key, new() { Hosts = [new("https://a.invalid"), new("https://b.invalid")], JoinKey = "key", Handler = _host, TimeProvider = _host.Time });
+    private MachineClient Start() => new(_key, _host.Options("https://a.invalid", "https://b.invalid"));
 
     private async Task<MachineClient> StartAsync()
     {
@@ -160,41 +215,6 @@ public sealed class MachinePaceTests : IDisposable
             _host.Time.Advance(TimeSpan.FromSeconds(Math.Min(left, 10)));
             var cursor = await _host.SendPageAsync();
             await Wait.UntilAsync(() => machine.Current.Cursor == cursor, "the page");
-        }
-    }
-
-    private sealed class ScriptedHost : HttpMessageHandler
-    {
-        private Pipe _stream = new();
-        private int _pages;
-
-        public FakeTimeProvider Time { get; } = new();
-
-        public ConcurrentQueue<(Uri Uri, DateTimeOffset At, string? Cursor)> Requests { get; } = [];
-
-        public int? Lifetime { get; set; }
-
-        public Func<HttpRequestMessage, HttpResponseMessage?> Reject { get; set; } = _ => null;
-
-        public int Count(string path) => Requests.Count(request => request.Uri.AbsolutePath == path);
-
-        public async Task<string> SendPageAsync()
-        {
-            var (cursor, lease) = ($"{Interlocked.Increment(ref _pages)}", Lifetime is null ? "" : $",\"lifetime_s\":{Lifetime}");
-            await SendAsync($$"""{"peers":[{"node":1}],"removed":[],"cursor":"{{cursor}}"{{lease}}}""");
-            return cursor;
-        }
-
-        public async Task SendAsync(string page) => await _stream.Writer.WriteAsync(Encoding.UTF8.GetBytes($"data: {page}\n\n"));
-
-        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
-        {
-            Requests.Enqueue((request.RequestUri!, Time.GetUtcNow(), request.Headers.TryGetValues("Last-Event-ID", out var ids) ? ids.Single() : null));
-            if (Reject(request) is { } rejection) return rejection;
-            if (request.Method != HttpMethod.Get) return new() { Content = new StringContent("7") };
-            _stream = new();
-            await SendPageAsync();
-            return new() { Content = new StreamContent(_stream.Reader.AsStream()) };
         }
     }
 }

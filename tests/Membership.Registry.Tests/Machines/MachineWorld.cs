@@ -52,6 +52,15 @@ internal sealed class MachineWorld : IAsyncDisposable
         (await Admin.DeclareValueAsync(new(Address) { Readers = ValueAccess.Peers })).Require();
     }
 
+    /// <summary>Adds members whose addresses fill three pages of a list.</summary>
+    public Task LengthenListAsync() => Task.WhenAll(Enumerable.Range(0, 160).Select(async _ =>
+    {
+        using var key = Handlers.TestNode.NewKey();
+        var node = (await Admin.RegisterNodeAsync(key.PublicKey)).Require().Node;
+        (await Admin.SetMemberAsync(Network, node, Role.Member)).Require();
+        (await Admin.SetValueAsync(node, Address, new string('x', 700))).Require();
+    }));
+
     /// <summary>Lets time pass. The write tells the registry that it has been running, and gives every stream a page.</summary>
     public async Task PassAsync(TimeSpan time)
     {
