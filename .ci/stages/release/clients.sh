@@ -7,7 +7,7 @@ compile build tests/Programs/Membership.BadDay -c Release
 
 clients() {
   check "clients $*" timeout 900 tests/Scripts/fleet-faults.sh tests/Programs/Membership.BadDay/bin/Release/net10.0/Membership.BadDay \
-    --Clients=Faults --FaultNodes=120 "$@"
+    --Clients=true --FaultNodes=120 "$@"
 }
 
 clients

@@ -1,4 +1,5 @@
 using Membership.Benchmarks.Cluster;
+using Membership.Benchmarks.Connected;
 using Membership.Benchmarks.Infrastructure;
 using Membership.Benchmarks.Real;
 using Membership.Benchmarks.Recovery;
@@ -12,6 +13,7 @@ try
     return name switch
     {
         "fleet" => await FleetBenchmark.RunAsync(Options.Parse(rest)),
+        "connected" => await ConnectedBenchmark.RunAsync(Options.Parse(rest)),
         "warmup" => await WarmUpBenchmark.RunAsync(Options.Parse(rest)),
         "builds" => await BuildsBenchmark.RunAsync(Options.Parse(rest)),
         "distant" => await DistantBenchmark.RunAsync(Options.Parse(rest)),
@@ -30,6 +32,7 @@ try
         ReplicaProcess.Mode => await ReplicaProcess.RunAsync(rest[0]),
         LoadProcess.Mode => await LoadProcess.RunAsync(),
         RealLoad.Mode => await RealLoad.RunAsync(rest[0]),
+        ClientsProcess.Mode => await ClientsProcess.RunAsync(rest[0]),
         WatchProcess.Mode => await WatchProcess.RunAsync(),
         _ => Usage(),
     };
@@ -46,6 +49,7 @@ static int Usage()
         usage: dotnet run -c Release --project tests/Programs/Membership.Benchmarks -- <benchmark> [options]
 
           fleet     hosts and servers beside etcd and PostgreSQL, with 100 000 nodes and a million memberships
+          connected  12 000 machines with their own connections beside etcd: at rest, during removals and after faults
           warmup    the first enrolments of a restarted web host, in its default, precompiled and native builds
           builds    the hosts of this build in turns with those of another one
           distant   the latency beside etcd, with a round trip of 20 ms between the members

@@ -6,7 +6,7 @@ set -uo pipefail
 project="$(cd "$(dirname "$0")" && pwd)"
 quick=()
 folder=artifacts
-benchmarks="fleet warmup restart servers distant failover neighbour streams watch apply bytes pause scale"
+benchmarks="fleet connected warmup restart servers distant failover neighbour streams watch apply bytes pause scale"
 while [ $# -gt 0 ]; do
   case "$1" in
     --quick) quick=(--quick) ;;
@@ -98,6 +98,7 @@ server="$project/../../../src/Membership.Server"
 ! wants 'fleet|servers|restart' || publish MEMBERSHIP_SERVER "$server" native-server/membership-server -p:Native=true
 ! wants 'servers|restart' || publish MEMBERSHIP_PUBLISHED_SERVER "$server" published-server/membership-server --no-self-contained
 ! wants failover || publish MEMBERSHIP_NATIVE_HOST "$project" native-host/Membership.Benchmarks -p:NativeHost=true
+! wants connected || publish MEMBERSHIP_FLEET_HOST "$project/../Membership.FleetHost" fleet-host/Membership.FleetHost -p:Native=true
 ! wants warmup || publish_web_hosts
 
 # The files of the builds must not disturb the turns.

@@ -51,6 +51,7 @@ internal static class FleetHostProgram
         signed.MapPost("/signed", () => "");
         signed.MapPost("/endpoint", ([FromBody] string endpoint, ClaimsPrincipal user) =>
             RequireAsync(membership.SetValueAsync(user.GetNode(), Endpoint, endpoint)));
+        routes.MapMembershipRenewal("/me/renewal");
         routes.MapMembershipPeers("/peers", [Endpoint], peer => new JsonObject { ["node"] = peer.Node.Value, [Endpoint] = $"{peer.ValueOf(Endpoint)}" });
         routes.MapPost("/renew/{node}", (NodeId node) => RequireAsync(As(node).RenewNodeAsync(node)));
         routes.MapPost("/publish/{node}", (NodeId node) => RequireAsync(As(node).SetValueAsync(node, Endpoint, NewEndpoint())));

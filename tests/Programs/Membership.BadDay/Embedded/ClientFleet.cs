@@ -40,7 +40,7 @@ internal sealed class ClientFleet(Hosts hosts, Uri? proxy) : IAsyncDisposable
     }
 
     /// <summary>Starts or restarts all machines, and returns when each has had a current list.</summary>
-    public Task StartAsync(TimeSpan? renewalIntervalMax) =>
+    public Task StartAsync(TimeSpan renewalIntervalMax) =>
         Parallel.ForEachAsync(Machines, new ParallelOptions { MaxDegreeOfParallelism = ConcurrentStarts }, async (machine, _) =>
         {
             await machine.StartAsync(proxy is null ? [.. hosts.All.Select(host => new Uri($"http://{host.Http}"))] : [proxy], renewalIntervalMax);
@@ -70,17 +70,16 @@ internal sealed class ClientFleet(Hosts hosts, Uri? proxy) : IAsyncDisposable
 
         public MachineState State => Client!.Current;
 
-        public async Task StartAsync(Uri[] addresses, TimeSpan? renewalIntervalMax)
+        public async Task StartAsync(Uri[] addresses, TimeSpan renewalIntervalMax)
         {
             if (Client is not null) await Client.DisposeAsync();
-            var usual = new MachineClientOptions { Hosts = addresses, JoinKey = joinKey };
             Client = new(_key, new()
             {
                 Hosts = addresses,
                 JoinKey = joinKey,
                 Cluster = Hosts.Cluster,
                 RenewalRoute = "signed",
-                RenewalIntervalMax = renewalIntervalMax ?? usual.RenewalIntervalMax,
+                RenewalIntervalMax = renewalIntervalMax,
                 Handler = _sockets,
             });
         }

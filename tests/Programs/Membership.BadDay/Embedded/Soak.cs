@@ -40,7 +40,7 @@ internal sealed class Soak(SoakSettings settings, Hosts hosts, LoadBalancer bala
             using var report = new SoakReport(settings, hosts);
             try
             {
-                if (settings.Clients is not null) await RunClientsAsync(settings, hosts, proxy?.Address, report);
+                if (settings.Clients) await RunClientsAsync(settings, hosts, proxy?.Address, report);
                 else if (settings.HasFaults) await new FleetUnderFaults(settings, hosts, balancer, report).PlayAsync();
                 else if (isStorm) await new Storm(settings, hosts, balancer, report).PlayAsync();
                 else await new Soak(settings, hosts, balancer, report).PlayAsync();
@@ -67,8 +67,7 @@ internal sealed class Soak(SoakSettings settings, Hosts hosts, LoadBalancer bala
         await Task.WhenAll(hosts.All.Select(host => hosts.StartAsync(host, bootstrap: true)));
         await using var fleet = new ClientFleet(hosts, proxy);
         await fleet.CreateAsync(settings.FaultNodes, await OtherCallers.RegisterAsync(hosts.Admin, 1));
-        if (settings.Clients == ClientTest.Idle) await new IdleFleet(hosts, fleet, report).PlayAsync();
-        else await new ClientsUnderFaults(hosts, fleet, report).PlayAsync();
+        await new ClientsUnderFaults(hosts, fleet, report).PlayAsync();
     }
 
     private async Task PlayAsync()

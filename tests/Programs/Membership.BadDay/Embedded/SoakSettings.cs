@@ -2,12 +2,6 @@ using Microsoft.Extensions.Configuration;
 
 namespace Membership.BadDay.Embedded;
 
-internal enum ClientTest
-{
-    Faults,
-    Idle,
-}
-
 /// <summary>The size of a soak test. Each property is also a flag, such as <c>--Nodes=1000</c>.</summary>
 internal sealed record SoakSettings
 {
@@ -64,9 +58,9 @@ internal sealed record SoakSettings
     public bool ServerGc { get; set; }
 
     /// <summary>Runs <see cref="FaultNodes"/> machine clients instead, on the hosts of the combined fleet test.</summary>
-    public ClientTest? Clients { get; set; }
+    public bool Clients { get; set; }
 
-    public bool HasFaults => Faults is not null || Clients is not null;
+    public bool HasFaults => Faults is not null || Clients;
 
     public TimeSpan Lease => TimeSpan.FromSeconds(LeaseSeconds);
 

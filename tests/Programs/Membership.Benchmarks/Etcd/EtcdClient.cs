@@ -41,22 +41,24 @@ internal sealed class EtcdClient : IDisposable
     public static async Task<EtcdClient> ConnectAsync(int port, CertificateFolder? tls = null, string user = Root) =>
         new(await GrpcConnection.OpenAsync(ReplicaPlan.Loopback(port), tls?.ToClientOptions(user)), $"127.0.0.1:{port}");
 
+    public static ulong RevisionOf(byte[] answer) => ProtobufFields.Number(ProtobufFields.Bytes(answer, 1), 3);
+
     /// <summary>Creates users that may read and write all keys, and turns the check of users on.</summary>
     public async Task RequireUsersAsync(IEnumerable<string> users)
     {
         var permission = new ProtobufWriter().Number(1, ReadWrite).Bytes(2, "a"u8).Bytes(3, "z"u8);
-        await AdministerAsync("RoleAdd", new ProtobufWriter().Bytes(1, "root"u8));
-        await AdministerAsync("RoleAdd", new ProtobufWriter().Bytes(1, "node"u8));
-        await AdministerAsync("RoleGrantPermission", new ProtobufWriter().Bytes(1, "node"u8).Message(2, permission));
+        await RequireAsync("Auth/RoleAdd", new ProtobufWriter().Bytes(1, "root"u8));
+        await RequireAsync("Auth/RoleAdd", new ProtobufWriter().Bytes(1, "node"u8));
+        await RequireAsync("Auth/RoleGrantPermission", new ProtobufWriter().Bytes(1, "node"u8).Message(2, permission));
         foreach (var user in users.Append(Root))
         {
             // The user has no password.
             var name = Encoding.UTF8.GetBytes(user);
-            await AdministerAsync("UserAdd", new ProtobufWriter().Bytes(1, name).Message(3, new ProtobufWriter().Number(1, 1)));
-            await AdministerAsync("UserGrantRole", new ProtobufWriter().Bytes(1, name).Bytes(2, user == Root ? "root"u8 : "node"u8));
+            await RequireAsync("Auth/UserAdd", new ProtobufWriter().Bytes(1, name).Message(3, new ProtobufWriter().Number(1, 1)));
+            await RequireAsync("Auth/UserGrantRole", new ProtobufWriter().Bytes(1, name).Bytes(2, user == Root ? "root"u8 : "node"u8));
         }
 
-        await AdministerAsync("AuthEnable", new());
+        await RequireAsync("Auth/AuthEnable", new());
     }
 
     /// <summary>Writes 100 bytes to each of the first keys, in large transactions.</summary>
@@ -107,6 +109,10 @@ internal sealed class EtcdClient : IDisposable
         return answer is not null && ProtobufFields.Number(answer, 4) == 1 ? null : "get failed";
     }
 
+    public Task CreateAsync(string key) => RequireAsync("KV/Put", PutOf(Encoding.UTF8.GetBytes(key), Value));
+
+    public Task DeleteAsync(string key) => RequireAsync("KV/DeleteRange", new ProtobufWriter().Bytes(1, Encoding.UTF8.GetBytes(key)));
+
     /// <summary>Returns whether this member leads.</summary>
     public async Task<bool> LeadsAsync()
     {
@@ -118,13 +124,11 @@ internal sealed class EtcdClient : IDisposable
 
     public void Dispose() => _connection.Dispose();
 
-    private async Task AdministerAsync(string method, ProtobufWriter request)
+    private async Task RequireAsync(string method, ProtobufWriter request)
     {
-        if (await _connection.CallAsync(new($"/etcdserverpb.Auth/{method}", _authority), request.Written) is null)
+        if (await _connection.CallAsync(new($"/etcdserverpb.{method}", _authority), request.Written) is null)
             throw new InvalidOperationException($"etcd refused {method}.");
     }
-
-    private static ulong RevisionOf(byte[] answer) => ProtobufFields.Number(ProtobufFields.Bytes(answer, 1), 3);
 
     private static ProtobufWriter PutOf(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => new ProtobufWriter().Bytes(1, key).Bytes(2, value);
 

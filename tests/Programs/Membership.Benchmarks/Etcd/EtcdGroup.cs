@@ -15,16 +15,19 @@ internal sealed class EtcdGroup : ProcessCluster
     private readonly List<DelayRelay> _relays = [];
 
     // The members know one another at the ports for Raft. If relays have these ports, the members listen at the ports for peers.
-    private EtcdGroup(int members, DirectoryInfo folder, GroupSetup setup)
+    public EtcdGroup(int members, DirectoryInfo folder, GroupSetup setup)
         : base(Enumerable.Range(0, members).Select(ReplicaPlan.IdOf), folder.FullName)
     {
         (_setup, _httpPorts, ProcessIds) = (setup, [.. LoopbackPorts.Take(members).Select(address => address.Port)], new int[members]);
-        Launcher = launch => BoundProgram.Start(["etcd", .. launch.Arguments]);
+        Launcher = launch => BoundProgram.Start([.. Prefix, "etcd", .. launch.Arguments]);
         if (IsDistant) _relays.AddRange(Ids.Select(PortsOf).Select(ports => new DelayRelay(ports.Raft.Port, ports.Peer.Port, setup.RoundTrip)));
     }
 
     /// <summary>The version on the path, such as <c>etcd 3.5.30</c>.</summary>
     public static string Version => field ??= FindVersion();
+
+    /// <summary>The command that runs each member.</summary>
+    public string[] Prefix { get; init; } = [];
 
     public int[] ClientPorts => [.. Ids.Select(id => PortsOf(id).Wire.Port)];
 
@@ -62,11 +65,13 @@ internal sealed class EtcdGroup : ProcessCluster
     /// <summary>Starts all members without waiting until they serve.</summary>
     public async Task StartMembersAsync(params string[] more)
     {
-        foreach (var (index, id) in Ids.Index())
-        {
-            Launch(id, [.. ArgumentsOf(index), .. more]);
-            ProcessIds[index] = await BoundProgram.ReadIdAsync(ProcessOf(id));
-        }
+        for (var index = 0; index < Ids.Count; index++) await StartMemberAsync(index, more);
+    }
+
+    public async Task StartMemberAsync(int index, params string[] more)
+    {
+        Launch(Ids[index], [.. ArgumentsOf(index), .. more]);
+        ProcessIds[index] = await BoundProgram.ReadIdAsync(ProcessOf(Ids[index]));
     }
 
     public override async ValueTask DisposeAsync()

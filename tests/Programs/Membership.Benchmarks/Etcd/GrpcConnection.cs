@@ -34,7 +34,8 @@ internal sealed class GrpcConnection : IDisposable
     private bool _isWriting;
     private Exception? _failure;
 
-    private GrpcConnection(Stream stream)
+    /// <summary>Starts to use an open connection, which it then owns.</summary>
+    public GrpcConnection(Stream stream, int bufferBytes = 64 * 1024)
     {
         _stream = stream;
         lock (_gate)
@@ -49,7 +50,7 @@ internal sealed class GrpcConnection : IDisposable
         }
 
         Flush();
-        _ = ReadAsync();
+        _ = ReadAsync(bufferBytes);
     }
 
     public static async Task<GrpcConnection> OpenAsync(IPEndPoint server, SslClientAuthenticationOptions? tls)
@@ -136,9 +137,9 @@ internal sealed class GrpcConnection : IDisposable
         }
     }
 
-    private async Task ReadAsync()
+    private async Task ReadAsync(int bufferBytes)
     {
-        var input = PipeReader.Create(_stream, new(bufferSize: 64 * 1024));
+        var input = PipeReader.Create(_stream, new(bufferSize: bufferBytes));
         try
         {
             while (true)

@@ -46,12 +46,20 @@ internal static class ProtobufFields
     private const int LengthDelimited = 2;
 
     /// <summary>Returns a number, or 0 for a missing field, as the format defines it.</summary>
-    public static ulong Number(ReadOnlySpan<byte> message, int field) => Find(message, field, out var number, out _) ? number : 0;
+    public static ulong Number(ReadOnlySpan<byte> message, int field) => Find(ref message, field, out var number, out _) ? number : 0;
 
     /// <summary>Returns bytes; empty for a missing field.</summary>
-    public static ReadOnlySpan<byte> Bytes(ReadOnlySpan<byte> message, int field) => Find(message, field, out _, out var bytes) ? bytes : default;
+    public static ReadOnlySpan<byte> Bytes(ReadOnlySpan<byte> message, int field) => Find(ref message, field, out _, out var bytes) ? bytes : default;
 
-    private static bool Find(ReadOnlySpan<byte> message, int field, out ulong number, out ReadOnlySpan<byte> bytes)
+    /// <summary>Returns each occurrence of a nested message.</summary>
+    public static List<byte[]> Repeated(ReadOnlySpan<byte> message, int field)
+    {
+        List<byte[]> all = [];
+        while (Find(ref message, field, out _, out var bytes)) all.Add(bytes.ToArray());
+        return all;
+    }
+
+    private static bool Find(scoped ref ReadOnlySpan<byte> message, int field, out ulong number, out ReadOnlySpan<byte> bytes)
     {
         bytes = default;
         number = 0;

@@ -9,7 +9,7 @@ internal sealed class Options
           --quick            shorter turns and fewer rounds
           --rounds N         the number of rounds; the minimum, median and maximum are reported
           --seconds S        the length of one turn (default: 20, or 10 with --quick)
-          --clients N        the number of streams in one network
+          --clients N        the number of streams in one network, or of connected clients
           --voters N         the number of replicas, and of members of etcd: 3 (default) or 5
           --only A,B         the selected parts of the benchmark
           --folder DIR       the folder for data, which must not be in memory (default: the temporary folder)
@@ -69,6 +69,9 @@ internal sealed class Options
     {
         var parent = _values.GetValueOrDefault("--folder", Path.GetTempPath());
         var folder = Directory.CreateDirectory(Path.Combine(parent, $"membership-bench-{Guid.NewGuid():n}"));
+
+        // A replica refuses secrets that every account can read.
+        if (!OperatingSystem.IsWindows()) folder.UnixFileMode &= ~(UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute);
         var drive = DriveInfo.GetDrives().Where(d => folder.FullName.StartsWith(d.Name, StringComparison.Ordinal)).MaxBy(d => d.Name.Length);
         if (drive?.DriveFormat is "tmpfs" or "ramfs") Console.WriteLine($"{folder.FullName} is in memory, so writes cost nothing. Choose another --folder.");
         return folder;
