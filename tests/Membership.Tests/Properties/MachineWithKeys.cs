@@ -107,10 +107,13 @@ internal sealed class MachineWithKeys(MachineWithKeys.Setting setting)
         {
             Assert.True(isSpent, "A key has taken effect without a use.");
             var leavesTags = key.Tag.Length == 0 && setting.Version >= StateVersions.KnownMachines;
-            Assert.Equal(new(leavesTags ? before?.Tags ?? "" : key.Tag, key.LifetimeS == 0 ? ExpiryTables.Never : _local.Clock + (key.LifetimeS * 1000L), key.LeaseS), Present);
+            Assert.Equal(
+                new(leavesTags ? before?.Tags ?? "" : key.Tag, key.LifetimeS == 0 ? ExpiryTables.Never : _local.Clock + (key.LifetimeS * 1000L), key.LeaseS),
+                Present);
         }
 
-        var keepsGuestTags = key.Tag.Length == 0 && before is { Tags.Length: > 0, End: not ExpiryTables.Never } && setting.Version >= StateVersions.KnownMachines;
+        var keepsGuestTags = key.Tag.Length == 0 && before is { Tags.Length: > 0, End: not ExpiryTables.Never }
+            && setting.Version >= StateVersions.KnownMachines;
         var mayKeepTerms = isManager || hasOther || keepsGuestTags || (_isAdjusted && !HasFormerRules);
         if (isNew && !isApplied) Assert.True(mayKeepTerms, "A new key is not applied to an ordinary member.");
         if (isSpent) Assert.True(_usedByNode.Add((Node, id)), "A key takes effect twice for one node.");
