@@ -9,6 +9,7 @@ internal sealed class ArrivingPipe(IDuplexPipe transport, Turnstile arrivals) : 
 {
     // Two steps of a TLS handshake, the settings of HTTP/2 and their acknowledgement, and the request.
     private const int StepsMax = 5;
+    private const byte TlsHandshake = 22;
 
     // Kestrel's 10 s for the handshake are already running.
     private static readonly TimeSpan SecondWaitMax = TimeSpan.FromSeconds(4);
@@ -24,9 +25,8 @@ internal sealed class ArrivingPipe(IDuplexPipe transport, Turnstile arrivals) : 
     public override ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default)
     {
         var reading = _input.ReadAsync(cancellationToken);
-        var hasBegun = _hasBegun;
-        _hasBegun = true;
-        return reading.IsCompleted || _steps == StepsMax ? reading : TakeTurnAsync(reading, hasBegun);
+        if (!_hasBegun) return BeginAsync(reading);
+        return reading.IsCompleted || _steps == StepsMax ? reading : TakeTurnAsync(reading);
     }
 
     public override bool TryRead(out ReadResult result) => _input.TryRead(out result);
@@ -39,21 +39,32 @@ internal sealed class ArrivingPipe(IDuplexPipe transport, Turnstile arrivals) : 
 
     public override void Complete(Exception? exception = null) => _input.Complete(exception);
 
-    private async ValueTask<ReadResult> TakeTurnAsync(ValueTask<ReadResult> reading, bool hasBegun)
+    private async ValueTask<ReadResult> BeginAsync(ValueTask<ReadResult> reading)
+    {
+        _hasBegun = true;
+        var isLate = !reading.IsCompleted;
+        var read = await reading.ConfigureAwait(false);
+        if (read.Buffer.IsEmpty) return read;
+        if (isLate) await QueueAgainAsync().ConfigureAwait(false);
+
+        // Without TLS, the request follows at once, and the host's code may block.
+        if (read.Buffer.FirstSpan is not [TlsHandshake, ..]) await arrivals.Ahead;
+        return read;
+    }
+
+    private async ValueTask<ReadResult> TakeTurnAsync(ValueTask<ReadResult> reading)
     {
         _steps++;
         var read = await reading.ConfigureAwait(false);
-        if (read.Buffer.IsEmpty) return read;
-        if (hasBegun) await arrivals.Ahead;
-        else await QueueAgainAsync().ConfigureAwait(false);
+        if (!read.Buffer.IsEmpty) await arrivals.Ahead;
         return read;
     }
 
     // The connection had sent nothing at its first turn, which therefore cost nothing.
     private async ValueTask QueueAgainAsync()
     {
-        var queuedAt = TimeProvider.System.GetTimestamp();
+        var queuedAt = arrivals.Time.GetTimestamp();
         await arrivals;
-        if (TimeProvider.System.GetElapsedTime(queuedAt) >= SecondWaitMax) throw new ConnectionAbortedException(SourceLimits.WaitedTooLong);
+        if (arrivals.Time.GetElapsedTime(queuedAt) >= SecondWaitMax) throw new ConnectionAbortedException(SourceLimits.WaitedTooLong);
     }
 }

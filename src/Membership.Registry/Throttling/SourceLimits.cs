@@ -40,20 +40,21 @@ internal sealed class SourceLimits(WireOptions options, TimeProvider? time = nul
     public OverloadSignal Overload { get; init; } = OverloadSignal.Shared;
 
     /// <summary>A counted connection waits here before its TLS handshake and first request.</summary>
-    public Turnstile Arrivals { get; } = new();
-
-    /// <summary>The longest wait of a new connection. It leaves a machine 8 of its 20 seconds for the handshake and the response. Tests shorten it.</summary>
-    public TimeSpan ArrivalWaitMax { get; set; } = TimeSpan.FromSeconds(12);
+    /// <remarks>
+    /// The longest wait leaves a machine 8 of its 20 seconds for the handshake and the response. With more handshakes than CPUs, they would occupy every
+    /// thread of the pool, and leave no time for the requests that follow them.
+    /// </remarks>
+    public Turnstile Arrivals { get; } = new() { WaitMax = TimeSpan.FromSeconds(12), RunningMax = Environment.ProcessorCount };
 
     /// <summary>Waits for a new connection's turn. Returns false, and closes it, if its handshake would be wasted because the client has given up.</summary>
     public async ValueTask<bool> WaitForTurnAsync(ConnectionContext connection)
     {
-        // The client waits in real time.
-        var arrivedAt = TimeProvider.System.GetTimestamp();
+        var arrivedAt = Arrivals.Time.GetTimestamp();
         await Arrivals;
-        var waited = TimeProvider.System.GetElapsedTime(arrivedAt);
+        var waited = Arrivals.Time.GetElapsedTime(arrivedAt);
+        if (waited >= PromptTurn) Overload.Raise();
         var hasLeft = connection.ConnectionClosed.IsCancellationRequested && waited >= PromptTurn;
-        if (waited >= ArrivalWaitMax || hasLeft)
+        if (waited >= Arrivals.WaitMax || hasLeft)
         {
             connection.Abort(new(WaitedTooLong));
             return false;

@@ -6,12 +6,28 @@ namespace Membership.Registry.Throttling;
 /// Callers that await this object enter the queue of the thread pool one at a time. Thousands of new connections would otherwise all be in that queue. A
 /// leader's heartbeats would wait behind them, and the followers would elect another leader.
 /// </summary>
-/// <remarks>Callers leave in order. They then run side by side, because a host's first request may take long. Thread-safe.</remarks>
+/// <remarks>A turn lasts until the caller's next wait. Thread-safe.</remarks>
 internal sealed class Turnstile : INotifyCompletion, IThreadPoolWorkItem
 {
+    private static readonly TimeSpan InOrderMax = TimeSpan.FromSeconds(1);
+
     private readonly Lock _sync = new();
-    private readonly Queue<Action> _waiting = [];
-    private readonly Queue<Action> _ahead = [];
+    private readonly LinkedList<(Action Resume, long QueuedAt)> _waiting = [];
+    private readonly LinkedList<(Action Resume, long QueuedAt)> _ahead = [];
+    private bool _isScheduled;
+    private int _running;
+
+    /// <summary>The wait after which a caller only takes its turn to give up; zero if callers never do.</summary>
+    /// <remarks>
+    /// Once such callers have waited a second, the newest goes first. In a long queue, each would otherwise start when its client has no time left to finish.
+    /// </remarks>
+    public TimeSpan WaitMax { get; set; }
+
+    /// <summary>The number of turns that may run side by side. Those of <see cref="Ahead"/> don't count, so they may block their threads.</summary>
+    public int RunningMax { get; init; } = int.MaxValue;
+
+    /// <summary>Measures the waits. Clients wait in real time, so only tests replace it.</summary>
+    public TimeProvider Time { get; set; } = TimeProvider.System;
 
     /// <summary>Puts a turn at the end of the pool's queue. Tests replace it.</summary>
     public Action<IThreadPoolWorkItem> Schedule { get; set; } = static turn => ThreadPool.UnsafeQueueUserWorkItem(turn, preferLocal: false);
@@ -31,24 +47,43 @@ internal sealed class Turnstile : INotifyCompletion, IThreadPoolWorkItem
 
     void IThreadPoolWorkItem.Execute()
     {
-        Action caller;
-        bool othersWait;
+        LinkedListNode<(Action Resume, long QueuedAt)> next;
+        bool counts;
         lock (_sync)
         {
-            caller = (_ahead.Count > 0 ? _ahead : _waiting).Dequeue();
-            othersWait = _ahead.Count + _waiting.Count > 0;
+            counts = _ahead.Count == 0;
+            next = _ahead.First ?? ChooseWaiting();
+            next.List!.Remove(next);
+            if (counts) _running++;
+            _isScheduled = false;
         }
 
-        if (othersWait) Schedule(this);
-        caller();
+        ScheduleNext();
+        next.Value.Resume();
+        if (!counts) return;
+        lock (_sync) _running--;
+        ScheduleNext();
     }
 
-    private void Add(Queue<Action> queue, Action continuation)
+    private LinkedListNode<(Action Resume, long QueuedAt)> ChooseWaiting()
+    {
+        var longest = Time.GetElapsedTime(_waiting.First!.Value.QueuedAt);
+        return longest >= InOrderMax && longest < WaitMax ? _waiting.Last! : _waiting.First;
+    }
+
+    private void Add(LinkedList<(Action, long)> queue, Action continuation)
+    {
+        lock (_sync) queue.AddLast((continuation, Time.GetTimestamp()));
+        ScheduleNext();
+    }
+
+    private void ScheduleNext()
     {
         lock (_sync)
         {
-            queue.Enqueue(continuation);
-            if (_ahead.Count + _waiting.Count > 1) return;
+            var isReady = _ahead.Count > 0 || (_waiting.Count > 0 && _running < RunningMax);
+            if (_isScheduled || !isReady) return;
+            _isScheduled = true;
         }
 
         Schedule(this);

@@ -13,6 +13,7 @@ public sealed class TurnstileTests(SharedReplica shared)
 {
     private static readonly TimeSpan LongWait = TimeSpan.FromSeconds(1.1);
 
+    private readonly FakeTimeProvider _time = new();
     private readonly ConcurrentQueue<IThreadPoolWorkItem> _pool = [];
 
     public static TheoryData<string> Entrances => LimitTableTests.Entrances;
@@ -33,6 +34,48 @@ public sealed class TurnstileTests(SharedReplica shared)
 
         Assert.Equal(Enumerable.Range(0, Crowd), passed);
         Assert.Empty(_pool);
+    }
+
+    // Twice as many arrive as can pass. In order, each would soon start with no time left, and the host would serve nobody.
+    [Fact]
+    public void Under_lasting_overload_callers_either_start_early_or_give_up()
+    {
+        var (turnstile, turn) = (new Turnstile { Schedule = _pool.Enqueue, Time = _time, WaitMax = TimeSpan.FromSeconds(12) }, TimeSpan.FromMilliseconds(50));
+        var waits = new List<TimeSpan>();
+        for (var i = 0; i < 1_000; i++)
+        {
+            var arrivedAt = _time.GetTimestamp();
+            for (var caller = 0; caller < 2; caller++) turnstile.OnCompleted(() => waits.Add(_time.GetElapsedTime(arrivedAt)));
+            _time.Advance(turn);
+
+            // Giving up takes no time.
+            do RunTurn();
+            while (waits[^1] >= turnstile.WaitMax);
+        }
+
+        Assert.Equal(1_000, waits.Count(wait => wait <= TimeSpan.FromSeconds(1)));
+        Assert.InRange(waits.Max(), turnstile.WaitMax, turnstile.WaitMax + turn);
+    }
+
+    [Fact]
+    public void No_more_handshakes_run_than_the_limit_but_later_steps_pass()
+    {
+        var turnstile = new Turnstile { Schedule = _pool.Enqueue, RunningMax = 1 };
+        var steps = new List<string>();
+        turnstile.OnCompleted(() =>
+        {
+            Assert.Empty(_pool);
+            turnstile.Ahead.OnCompleted(() => steps.Add("a later step"));
+            RunTurn();
+            Assert.Empty(_pool);
+            steps.Add("the first");
+        });
+        turnstile.OnCompleted(() => steps.Add("the second"));
+
+        RunTurn();
+        RunTurn();
+
+        Assert.Equal(["a later step", "the first", "the second"], steps);
     }
 
     [Theory]
@@ -82,12 +125,12 @@ public sealed class TurnstileTests(SharedReplica shared)
     {
         await using var entrance = await Entrance.StartAsync(name, shared.Host, new() { EndPoint = new(IPAddress.Loopback, 0) });
         var sources = entrance.Server.Services.Limits.Sources;
-        sources.ArrivalWaitMax = TimeSpan.Zero;
+        sources.Arrivals.WaitMax = TimeSpan.Zero;
         using var late = await entrance.ConnectAsync();
         Assert.Null(await late.AskAsync(entrance.Small()));
         await Wait.UntilAsync(() => sources.Connections == 0, "its place to be free");
 
-        sources.ArrivalWaitMax = Wait.Limit;
+        sources.Arrivals.WaitMax = Wait.Limit;
         using var prompt = await entrance.ConnectAsync();
         Assert.Equal(Code.Ok, await prompt.AskAsync(entrance.Small()));
     }
@@ -100,7 +143,7 @@ public sealed class TurnstileTests(SharedReplica shared)
     {
         await using var entrance = await Entrance.StartAsync(name, shared.Host, new() { EndPoint = new(IPAddress.Loopback, 0) });
         var sources = entrance.Server.Services.Limits.Sources;
-        (sources.Arrivals.Schedule, sources.ArrivalWaitMax) = (_pool.Enqueue, Wait.Limit);
+        (sources.Arrivals.Schedule, sources.Arrivals.WaitMax) = (_pool.Enqueue, Wait.Limit);
         using var client = await entrance.ConnectAsync();
         await client.SendAsync(entrance.Small());
         client.EndSending();
@@ -116,20 +159,21 @@ public sealed class TurnstileTests(SharedReplica shared)
     [Fact]
     public async Task After_a_long_wait_only_a_client_that_is_still_there_gets_its_turn()
     {
-        var sources = new SourceLimits(new() { EndPoint = new(IPAddress.Loopback, 0) }) { ArrivalWaitMax = Wait.Limit };
-        sources.Arrivals.Schedule = _pool.Enqueue;
+        var sources = new SourceLimits(new() { EndPoint = new(IPAddress.Loopback, 0) }) { Overload = new(_time) };
+        (sources.Arrivals.Schedule, sources.Arrivals.Time) = (_pool.Enqueue, _time);
 
         // Abort uses these contexts later, in the pool, so they are not disposed.
         DefaultConnectionContext gone = new() { ConnectionClosed = new(canceled: true) }, patient = new();
         patient.Transport = new ClosedTransport();
         Task<bool>[] turns = [sources.WaitForTurnAsync(gone).AsTask(), sources.WaitForTurnAsync(patient).AsTask()];
-        await Task.Delay(LongWait);
+        _time.Advance(LongWait);
 
         RunTurn();
         RunTurn();
 
         var admitted = await Task.WhenAll(turns);
         Assert.Equal([false, true], admitted);
+        Assert.True(sources.Overload.IsRaised);
     }
 
     private void RunTurn()
