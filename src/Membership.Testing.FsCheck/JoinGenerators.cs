@@ -43,7 +43,11 @@ internal static class JoinGenerators
             timed, tags is [] ? 0 : 35, Field.Of<CreateJoinKey>($"tags={Field.Quote(string.Join(',', tags))}", m => m with { Tags = [.. tags] }))
         from labelled in Maybe(tagged, 10, Field.Of<CreateJoinKey>($"label={Field.Quote(label)}", m => m with { Label = label }))
         from lease in Gen.OneOf(Gen.Constant(0u), ExpiryGenerators.Lifetime(pick))
-        from request in Maybe(labelled, enrols, Field.Of<CreateJoinKey>($"enrols node_lifetime={lease}s", m => m with { Enrols = true, NodeLifetimeS = lease }))
+        from waits in Gen.Elements(false, false, false, true)
+        let enrolment = Field.Of<CreateJoinKey>(
+            $"enrols node_lifetime={lease}s{(waits ? " requires_approval" : "")}",
+            m => m with { Enrols = true, NodeLifetimeS = lease, RequiresApproval = waits })
+        from request in Maybe(labelled, enrols, enrolment)
         from sent in pick.Manage(network, request)
         select sent;
 

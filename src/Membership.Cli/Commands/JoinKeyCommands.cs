@@ -46,6 +46,11 @@ internal static class JoinKeyCommands
 
     private static readonly Option<bool> Enrols = new("--enrols") { Description = "let the key register new nodes with 'node enrol'; registry admins only" };
 
+    private static readonly Option<bool> RequiresApproval = new("--requires-approval")
+    {
+        Description = "with --enrols: new members have no access until 'member resume' approves them",
+    };
+
     private static readonly Option<TimeSpan?> NodeLifetime = new("--node-lifetime")
     {
         Description = "with --enrols, --uses and --expires: make new nodes ephemeral, with this lease TTL",
@@ -57,7 +62,7 @@ internal static class JoinKeyCommands
     [
         new ChangeCommand(
             "join-key create", "Creates a join key, which admits nodes under any join rule. No other command shows the key.",
-            [Network, Label, End, Uses, Tags, MemberLifetime, Enrols, NodeLifetime], CreateAsync),
+            [Network, Label, End, Uses, Tags, MemberLifetime, Enrols, RequiresApproval, NodeLifetime], CreateAsync),
 
         new RegistryCommand("join-key list", "Lists a network's join keys, without their secrets.", [Network, ConnectionOptions.Consistency], ListAsync),
 
@@ -93,8 +98,16 @@ internal static class JoinKeyCommands
                 { "expires_at", Timestamp.OfEnd(enrolled.ExpiresAt) },
                 { "key_not_applied", enrolled.KeyNotApplied },
                 { "suspended", enrolled.IsSuspended },
+                { "awaits_approval", enrolled.AwaitsApproval },
             });
-        if ((await enrolling).Require() is not { KeyNotApplied: true, Existing: var wasMember }) return;
+        var result = (await enrolling).Require();
+        if (result.AwaitsApproval)
+        {
+            context.Terminal.WriteError(
+                $"warning: the machine waits for approval, a manager can approve it with 'membership member resume {result.Network} {result.Node}'");
+        }
+
+        if (result is not { KeyNotApplied: true, Existing: var wasMember }) return;
         context.Terminal.WriteError(wasMember
             ? "warning: the join key has not taken effect wholly, see the replica's log for the reason"
             : "warning: the node keeps its lifetime or expiry, because a caller has set it, or it is an owner or an admin, or has other networks");
@@ -108,6 +121,8 @@ internal static class JoinKeyCommands
 
     private static async Task CreateAsync(CommandContext context, RegistryConnection registry)
     {
+        if (context.Get(RequiresApproval) && !context.Get(Enrols))
+            throw ToolException.WrongArgument($"only a key that enrols can require approval, add {Enrols.Name}");
         var key = new NewJoinKey
         {
             Label = context.Get(Label),
@@ -115,6 +130,7 @@ internal static class JoinKeyCommands
             Tags = Parsing.List(context.Get(Tags)),
             MemberLifetime = context.Get(MemberLifetime),
             Enrols = context.Get(Enrols),
+            RequiresApproval = context.Get(RequiresApproval),
             NodeLifetime = context.Get(NodeLifetime),
         };
         if (context.Get(End) is { } expiry) key = key with { Expiry = expiry };
@@ -130,6 +146,7 @@ internal static class JoinKeyCommands
                 { "tags", key.Tags },
                 { "member_lifetime_s", (long?)created.MemberLifetime?.TotalSeconds },
                 { "enrols", created.Enrols },
+                { "requires_approval", created.RequiresApproval },
                 { "node_lifetime_s", (long?)created.NodeLifetime?.TotalSeconds },
             }).ExplainTagsAsync(key.Tags);
         if (key is { MemberLifetime: not null, Uses: > 1 })
@@ -163,9 +180,10 @@ internal static class JoinKeyCommands
             { "member_lifetime_s", (long?)key.MemberLifetime?.TotalSeconds },
             { "label", key.Label },
             { "enrols", key.Enrols },
+            { "requires_approval", key.RequiresApproval },
             { "node_lifetime_s", (long?)key.NodeLifetime?.TotalSeconds },
         });
         string[] columns = ["key_id", "uses", "used", "expires_at", "tags", "member_lifetime_s", "enrols", "label"];
-        await context.ShowAsync(new("keys", columns, keys) { Header = new() { { "network_id", network } } });
+        await context.ShowAsync(new("keys", columns, keys) { Header = new() { { "network_id", network } }, RareColumns = ["requires_approval"] });
     }
 }

@@ -159,9 +159,10 @@ internal static class MemberCommands
                 { "expiry_set_by", member.ExpirySetBy },
                 { "suspended", member.IsSuspended },
                 { "node_suspended", member.IsNodeSuspended },
+                { "awaits_approval", member.AwaitsApproval },
             });
         string[] columns = ["node_id", "address", "role", "member_tags", "task_exec", "joined_at", "expires_at"];
-        string[] rare = ["suspended", "node_suspended"];
+        string[] rare = ["suspended", "node_suspended", "awaits_approval"];
         return context.ShowAsync(new("nodes", columns, members) { Header = new() { { "network_id", network } }, RareColumns = rare });
     }
 

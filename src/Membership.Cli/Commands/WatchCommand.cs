@@ -112,5 +112,6 @@ internal static class WatchCommand
         { "member_tags", member.Tags },
         { "suspended", member.IsSuspended },
         { "node_suspended", member.IsNodeSuspended },
+        { "awaits_approval", member.AwaitsApproval },
     };
 }

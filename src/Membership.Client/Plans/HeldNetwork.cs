@@ -26,9 +26,10 @@ internal sealed record HeldNetwork(NetworkInfo Info, NetworkDescription Settings
         return networks;
     }
 
-    public NetworkDescription Describe() => Settings with { Members = [.. Members.Select(Describe)] };
+    /// <summary>Leaves out the members that wait for approval. Applying a file that lists one would later suspend it, or admit it without approval.</summary>
+    public NetworkDescription Describe() => Settings with { Members = [.. Members.Where(member => !member.AwaitsApproval).Select(Describe)] };
 
-    public static MemberDescription Describe(MemberInfo member) => new(member.Address.Node, member.Role, member.Tags)
+    private static MemberDescription Describe(MemberInfo member) => new(member.Address.Node, member.Role, member.Tags)
     {
         Expiry = member.OwnExpiresAt is { } date ? Expiry.At(date) : null,
         IsOptional = member.ExpiresAt != member.OwnExpiresAt,

@@ -82,7 +82,9 @@ internal sealed partial class NetworkPlan
         var named = described.Select(member => member.Node).ToHashSet();
         foreach (var (node, member) in _held.Where(member => !named.Contains(member.Key) && member.Key != _successor))
         {
-            if (_basis.Prune && _basis.IsLasting(member)) removed.Add(node);
+            // Removing a waiting member would decline it.
+            if (member.AwaitsApproval) Remark("is not listed, and keeps waiting for approval", node);
+            else if (_basis.Prune && _basis.IsLasting(member)) removed.Add(node);
             else Remark($"is not listed, and stays as {member.Role.ToText()}{EndOf(member)}", node);
         }
 
@@ -171,7 +173,9 @@ internal sealed partial class NetworkPlan
             SetExpiry(member);
             if (!member.IsOptional && _held.TryGetValue(member.Node, out var present) && present.ExpiresAt != present.OwnExpiresAt)
                 Remark("expires with its registration, and then stops the plan unless it is optional", member.Node);
-            if (!member.IsSuspended && _suspended.Contains(member.Node)) Remark("is suspended, and stays so", member.Node);
+            if (_held.GetValueOrDefault(member.Node) is { AwaitsApproval: true })
+                Remark($"keeps waiting for approval: approve it with 'membership member resume {Id} {member.Node}'", member.Node);
+            else if (!member.IsSuspended && _suspended.Contains(member.Node)) Remark("is suspended, and stays so", member.Node);
 
             // The node's suspension hides that of the member, so a step for it would appear in every plan.
             if (member.IsSuspended && _held.GetValueOrDefault(member.Node) is { IsNodeSuspended: true })

@@ -112,7 +112,7 @@ internal sealed partial class NetworkPlan
         plan.Changes.Add(new(plan.Name, null, AccessEffect.None, "is deleted") { Deletes = true });
         plan.Removes(all => all.OfNetwork(held.Settings));
         foreach (var member in held.Members) plan.Note("loses access", member.Address.Node, AccessEffect.Loses);
-        foreach (var member in held.Members.Select(HeldNetwork.Describe).Where(member => member.IsSuspended))
+        foreach (var member in held.Members.Where(member => member is { IsSuspended: true, IsNodeSuspended: false, AwaitsApproval: false }))
             plan.Remark("is suspended, and the suspension is deleted with the network", member.Node);
         plan.Add("name", (all, network) => all.DeleteNetwork(network));
         plan._members.Clear();

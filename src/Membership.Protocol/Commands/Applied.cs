@@ -25,9 +25,11 @@ internal readonly record struct Effects(MutationResults Results, NetworkVersion?
     public IReadOnlyList<AppliedEvent>? Events { get; init; }
 
     /// <summary>The admitted members that are suspended; null for none.</summary>
-    public IReadOnlySet<NodeAddress>? Suspended { get; init; }
+    public SuspendedAdmissions? Suspended { get; init; }
 
     public bool IsSuspended(NodeAddress member) => Suspended?.Contains(member) is true;
+
+    public bool AwaitsApproval(NodeAddress member) => Suspended?.AwaitsApproval(member) is true;
 }
 
 /// <summary>A step of a successful transaction. Its mutation has the ids that earlier steps have created.</summary>

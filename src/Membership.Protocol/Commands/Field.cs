@@ -43,6 +43,8 @@ internal static class Field
         "attributes", new AttributesType(), "The details, which depend on the action.", """{"node_id":2,"network_id":1,"role":"member"}""");
     public static readonly Field<string> AuditReason = new(
         "audit_reason", FieldTypes.Note, "A reason to record in the audit trail, up to 256 bytes.", Quoted("ticket 4711"));
+    public static readonly Field<bool> AwaitsApproval = new(
+        "awaits_approval", FieldTypes.Flag, "True if the member is suspended until a manager approves it, because its join key requires that.", "true");
     public static readonly Field<ReadOnlyMemory<byte>> Bytes = new("bytes", FieldTypes.Base64, "The content as bytes, in base64.", Quoted("AQID"));
     public static readonly Field<ulong> Call = new("call", FieldTypes.ULong, "Echoes the request's call field. Needed only by wire protocol clients.", "1");
     public static readonly Field<RemovalCause> Cause = new(
@@ -170,6 +172,8 @@ internal static class Field
         "on_behalf_of", FieldTypes.Note, "The person that a registry admin acts for, up to 256 bytes. It grants no permissions.", Quoted("user-17"));
     public static readonly Field<bool> RequireNew = new(
         "require_new", FieldTypes.Flag, "True to fail with key_in_use if the key is already registered.", "true");
+    public static readonly Field<bool> RequiresApproval = new(
+        "requires_approval", FieldTypes.Flag, "True when the machines that the join key admits wait for approval.", "true");
     public static readonly Field<string> SignatureKeyId = new("keyid", FieldTypes.Text, "The id of the signing node, in decimal.", Quoted("1001"));
     public static readonly NamedField Keys = new("keys", "The keys.");
     public static readonly Field<string> Kid = new("kid", FieldTypes.Text, "The key id that certificates refer to.", Quoted("ops:0"));

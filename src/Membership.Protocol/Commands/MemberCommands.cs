@@ -47,6 +47,7 @@ internal static class MemberCommands
             ExpirySetBy = a.Maybe(Field.ExpirySetBy, m => m.ExpirySetBy),
             IsSuspended = a.IfTrue(Field.Suspended, m => m.IsSuspended),
             IsNodeSuspended = a.IfTrue(Field.NodeSuspended, m => m.IsNodeSuspended),
+            AwaitsApproval = a.IfTrue(Field.AwaitsApproval, m => m.AwaitsApproval),
         };
     });
 

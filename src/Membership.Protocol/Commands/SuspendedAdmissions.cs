@@ -3,22 +3,24 @@ using Membership.State;
 
 namespace Membership.Protocol.Commands;
 
-/// <summary>Finds out which of the members that a request has admitted are suspended.</summary>
+/// <summary>The members that a request has admitted and that are suspended, including those that wait for approval.</summary>
 /// <remarks>
 /// The flag is read from the state instead of being stored in the outcome. It therefore works on every state version, and a retry reports a suspension that
 /// began after the first attempt.
 /// </remarks>
-internal static class SuspendedAdmissions
+internal sealed class SuspendedAdmissions
 {
+    private readonly Dictionary<NodeAddress, bool> _awaitsApproval = [];
+
     /// <summary>Returns true when the command or one of its steps is an admission.</summary>
     public static bool AreReportedBy(MutationCommand command) =>
         command.Steps.Count > 0 ? command.Steps.Any(AreReportedBy) : AdmittedBy(command.Mutation, results: default) is not null;
 
     /// <summary>Returns the suspended members, or null if there are none. The state must include the outcome's revision.</summary>
-    public static HashSet<NodeAddress>? Find(MembershipState state, MutationCommand command, in Outcome outcome)
+    public static SuspendedAdmissions? Find(MembershipState state, MutationCommand command, in Outcome outcome)
     {
         if (!outcome.IsOk || !state.Tables.HasSuspensions()) return null;
-        HashSet<NodeAddress>? suspended = null;
+        SuspendedAdmissions? suspended = null;
         Check(command.Mutation, outcome.Results);
         foreach (var step in command.AppliedSteps(outcome.Transaction, shared: default) ?? []) Check(step.Mutation, step.Effects.Results);
         return suspended;
@@ -30,10 +32,14 @@ internal static class SuspendedAdmissions
             // The member may have been removed since its admission, in which case its key pair carries the suspension.
             var pair = state.Tables.Nodes.TryGetValue(member.Node, out var node) ? node.PublicKey : mutation.RegisteredKey.GetValueOrDefault();
             if (!state.Tables.IsOrWillBeSuspended(member.Network, member.Node, pair)) return;
-            suspended ??= [];
-            suspended.Add(member);
+            suspended ??= new();
+            suspended._awaitsApproval[member] = state.Tables.AwaitsApproval(member.Network, member.Node);
         }
     }
+
+    public bool Contains(NodeAddress member) => _awaitsApproval.ContainsKey(member);
+
+    public bool AwaitsApproval(NodeAddress member) => _awaitsApproval.GetValueOrDefault(member);
 
     private static NodeAddress? AdmittedBy(Mutation mutation, in MutationResults results) => mutation switch
     {

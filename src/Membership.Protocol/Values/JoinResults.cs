@@ -24,6 +24,9 @@ public sealed record CreatedJoinKey(NetworkId Network, uint KeyId, string Key)
     /// <summary>True when the key also registers nodes.</summary>
     public bool Enrols { get; init; }
 
+    /// <summary>True when the machines that the key admits wait for approval.</summary>
+    public bool RequiresApproval { get; init; }
+
     /// <summary>The TTL of the lease that each enrolled node gets; null for permanent nodes.</summary>
     public TimeSpan? NodeLifetime { get; init; }
 
@@ -47,6 +50,9 @@ public sealed record JoinKeyInfo(
 {
     /// <summary>True when the key also registers nodes.</summary>
     public bool Enrols { get; init; }
+
+    /// <summary>True when the machines that the key admits wait for approval.</summary>
+    public bool RequiresApproval { get; init; }
 
     /// <summary>The TTL of the lease that each enrolled node gets; null for permanent nodes.</summary>
     public TimeSpan? NodeLifetime { get; init; }

@@ -108,6 +108,9 @@ public sealed record MemberInfo(NodeAddress Address, Role Role, ImmutableArray<s
     /// <summary>True when the node is suspended in all its networks.</summary>
     public bool IsNodeSuspended { get; init; }
 
+    /// <summary>True when the member waits for the approval that its join key requires. It is suspended until a manager resumes it.</summary>
+    public bool AwaitsApproval { get; init; }
+
     /// <inheritdoc/>
     public bool Equals(MemberInfo? other) => RecordContent<MemberInfo>.Equal(this, other);
 

@@ -33,6 +33,12 @@ public sealed record NewJoinKey
     public bool Enrols { get; set; }
 
     /// <summary>
+    /// True when each machine that the key admits waits without access until a manager approves it with <c>SetMemberSuspendedAsync(false)</c>, or declines
+    /// it with a kick. It needs <see cref="Enrols"/>.
+    /// </summary>
+    public bool RequiresApproval { get; set; }
+
+    /// <summary>
     /// The TTL of the lease that each enrolled node gets, which makes the node ephemeral; null for permanent nodes. It needs <see cref="Enrols"/>, and
     /// both <see cref="Uses"/> and <see cref="Expiry"/>, because a machine whose lease lapses can return only with a valid key.
     /// </summary>

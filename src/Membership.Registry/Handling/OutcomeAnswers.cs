@@ -104,7 +104,7 @@ internal sealed class OutcomeAnswers(MembershipReplica replica, RegistryOptions 
         else writer.WriteOutcome(request, Hide(outcome, network?.Network?.JoinRule == JoinRule.Open), network);
     }
 
-    private async ValueTask<IReadOnlySet<NodeAddress>?> FindSuspendedAsync(RequestedChange change, Outcome outcome, CancellationToken token)
+    private async ValueTask<SuspendedAdmissions?> FindSuspendedAsync(RequestedChange change, Outcome outcome, CancellationToken token)
     {
         if (!SuspendedAdmissions.AreReportedBy(change.Command)) return null;
         await replica.ReachAsync(outcome.Revision, CanGoElsewhere(change.Request, change.Actor), token).ConfigureAwait(false);

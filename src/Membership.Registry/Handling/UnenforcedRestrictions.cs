@@ -4,7 +4,7 @@ using Membership.Protocol.Requests;
 
 namespace Membership.Registry.Handling;
 
-/// <summary>Stock Pilot clients connect any two members, so a suspension or a peer rule would succeed and cut nobody off.</summary>
+/// <summary>Stock Pilot clients connect any two members, so a suspension, a wait for approval or a peer rule would succeed and cut nobody off.</summary>
 /// <remarks>The caller confirms this in the audit reason, which every entry point has, and which records the decision.</remarks>
 internal static class UnenforcedRestrictions
 {
@@ -26,6 +26,7 @@ internal static class UnenforcedRestrictions
     {
         SetNodeSuspended node => node.Suspended,
         SetMemberSuspended member => member.Suspended,
+        CreateJoinKey key => key.RequiresApproval,
         SetPeerRules set => !set.Rules.Connects([], []),
         RunTransaction transaction => transaction.Steps.Any(step => Restricts(step.Mutation)),
         _ => false,

@@ -62,7 +62,8 @@ internal sealed class RefusedKeyLog(MembershipReplica replica, ClusterSecret sec
         : !state.Tables.IsLive(shown.Network, key, Math.Max(state.ClusterTime, replica.ClockMs)) ? "the key or the member that created it has expired"
         : state.Tables.AreSecretsPaused(shown.Network, key.Sponsor) ? "the member that created it is suspended"
         : mutation is EnrolNode && !key.Enrols ? "the key was created without 'enrols', so it admits only registered nodes, by join_with_key"
-        : isMember && IsOfSuspendedMember(state, shown, mutation) ? "the member is suspended"
+        : isMember && IsOfSuspendedMember(state, shown, mutation) ? "the member is suspended, or waits for approval"
+        : isMember && key.RequiresApproval ? "the key requires approval, so it changes nothing for an existing member"
         : isMember ? "the member has used the key before, or keeps tags, an expiry or a lifetime that a key must not replace"
         : FindRemoval(state, shown, mutation) is { } removal
             ? $"the machine has a removal with the cause {removal.Cause.ToText()}. An admin can lift it with 'membership removal lift'"

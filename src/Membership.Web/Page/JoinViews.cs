@@ -12,10 +12,14 @@ internal sealed record JoinKeyView(uint Id, string Label, long? ExpiresAt, uint 
     /// <summary>True while the key admits nobody because its creator is suspended.</summary>
     public bool IsPaused { get; init; }
 
+    /// <summary>True when the machines that the key admits wait for approval.</summary>
+    public bool RequiresApproval { get; init; }
+
     public static JoinKeyView Of(NetworkId network, JoinKeyAnswer key, MembershipState state) =>
         new(key.Id, key.Label, key.ExpiresAt, key.Uses, key.Used, key.Tags, key.MemberLifetimeS, key.Enrols)
         {
             NodeLifetimeS = key.NodeLifetimeS,
+            RequiresApproval = key.RequiresApproval,
             IsPaused = state.Tables.Joins.Keys.TryGetValue(new(network, key.Id), out var row) && state.Tables.AreSecretsPaused(network, row.Sponsor),
         };
 }

@@ -64,6 +64,9 @@ internal sealed record MemberView(uint Node, string? Name, string Address, strin
     /// <summary>True when the node is suspended in all its networks.</summary>
     public bool IsNodeSuspended { get; init; }
 
+    /// <summary>True when the member is suspended until a manager approves it.</summary>
+    public bool AwaitsApproval { get; init; }
+
     public static MemberView Of(MemberAnswer member, Limits limits, Names names) => new(
         member.Address.Node.Value, names.OfNode(member.Address.Node.Value), member.Address.ToString(), member.Role.ToText(), member.Tags, limits.TagsMax,
         member.TaskExec, member.JoinedAt)
@@ -73,6 +76,7 @@ internal sealed record MemberView(uint Node, string? Name, string Address, strin
         ExpirySetBy = member.ExpirySetBy?.ToString(),
         IsSuspended = member.IsSuspended,
         IsNodeSuspended = member.IsNodeSuspended,
+        AwaitsApproval = member.AwaitsApproval,
     };
 }
 

@@ -23,6 +23,7 @@ export function keysPanel({ network }) {
 
 const admissionOf = key => [
   key.enrols ? "New and registered nodes" : "Registered nodes",
+  key.requiresApproval && note("requires approval"),
   key.memberLifetimeS > 0 && note(`membership expires after ${seconds(key.memberLifetimeS)}`),
   key.nodeLifetimeS > 0 && note(`ephemeral, ${seconds(key.nodeLifetimeS)} lease`),
 ];

@@ -21,7 +21,9 @@ function expiryOf({ fixedExpiry, lifetimeS, lapsesAt }) {
 }
 
 const statusOf = ({ member, lapsesAt, renewedAt }) => [
-  member.isSuspended ? pill("Suspended", "warn") : !lapsesAt && pill("Active", "good"),
+  member.awaitsApproval && pill("Awaits approval", "warn"),
+  member.isSuspended && (!member.awaitsApproval || member.isNodeSuspended) && pill("Suspended", "warn"),
+  !member.isSuspended && !lapsesAt && pill("Active", "good"),
   member.isNodeSuspended && note("in all networks"),
   lapsesAt && pill("Not renewing", "bad"),
   lapsesAt && note(renewedAt ? "last renewed" : "no renewal recorded"),
@@ -82,6 +84,7 @@ export function membersPanel(route) {
 }
 
 function explainEmpty(query, subject) {
+  if (subject?.member.awaitsApproval) return "This member awaits approval, so it has no peers.";
   if (subject?.member.isSuspended) return "This member is suspended, so it has no peers.";
   if (query.status === "overdue" && !query.search && !query.tag) return "Every machine with a lease has renewed within half its lifetime.";
   if (query.search || query.tag || query.status) return "No members match these filters.";

@@ -36,6 +36,7 @@ internal sealed class EventReader(IReadOnlyDictionary<string, object> attributes
             Network, Number("key_id"), Text("label"), Number("expires_at"), Number("uses"), List<string>("tags"), Number("member_lifetime_s"))
         {
             Enrols = attributes.GetValueOrDefault("enrols") is true,
+            RequiresApproval = attributes.GetValueOrDefault("requires_approval") is true,
             NodeLifetimeS = Optional("node_lifetime_s") ?? 0,
         },
         "join_key.removed" => new JoinKeyRemoved(Network, Number("key_id"), Text("cause")),
@@ -45,7 +46,10 @@ internal sealed class EventReader(IReadOnlyDictionary<string, object> attributes
         "member.expiry_set" => new MemberExpirySet(Network, Target, Number("expires_at")),
         "member.kicked" => new MemberKicked(Target, Network, Role("role")) { OldTags = OldTags },
         "member.promoted" => new MemberPromoted(Network, Target, Role("old_role"), Cause),
-        "member.suspension_set" => new MemberSuspensionSet(Network, Target, Flag("suspended")),
+        "member.suspension_set" => new MemberSuspensionSet(Network, Target, Flag("suspended"))
+        {
+            AwaitsApproval = attributes.GetValueOrDefault("awaits_approval") is true,
+        },
         "member_tags.changed" => new MemberTagsChanged(Network, Target, List<string>("tags")) { OldTags = OldTags },
         "network.admin_token_changed" => new NetworkAdminTokenChanged(Network),
         "network.created" => new NetworkCreated(Network, Text("name"), Rule("join_rule"), Node("creator_node_id"), Flag("enterprise"), Flag("managed")),

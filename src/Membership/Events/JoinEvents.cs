@@ -16,6 +16,9 @@ public sealed record JoinKeyCreated(
     /// <summary>True when the key also registers nodes.</summary>
     public bool Enrols { get; init; }
 
+    /// <summary>True when the machines that the key admits wait for approval.</summary>
+    public bool RequiresApproval { get; init; }
+
     /// <summary>The lifetime of the nodes that the key registers, in seconds; 0 for permanent nodes.</summary>
     public uint NodeLifetimeS { get; init; }
 
@@ -41,7 +44,7 @@ public sealed record JoinKeyCreated(
 
     internal override void Describe(ref AttributeWriter attributes)
     {
-        attributes.Begin(Enrols ? 9 : 7);
+        attributes.Begin(7 + (Enrols ? 2 : 0) + (RequiresApproval ? 1 : 0));
         attributes.Add("network_id"u8, Network);
         attributes.Add("key_id"u8, KeyId);
         attributes.Add("label"u8, Label);
@@ -49,9 +52,13 @@ public sealed record JoinKeyCreated(
         attributes.Add("uses"u8, Uses);
         attributes.Add("tags"u8, Tags);
         attributes.Add("member_lifetime_s"u8, MemberLifetimeS);
-        if (!Enrols) return;
-        attributes.Add("enrols"u8, true);
-        attributes.Add("node_lifetime_s"u8, NodeLifetimeS);
+        if (Enrols)
+        {
+            attributes.Add("enrols"u8, true);
+            attributes.Add("node_lifetime_s"u8, NodeLifetimeS);
+        }
+
+        if (RequiresApproval) attributes.Add("requires_approval"u8, true);
     }
 }
 

@@ -44,6 +44,9 @@ public sealed record PeerRulesChanged(NetworkId Network, PeerRules Rules) : Even
 /// <param name="Suspended">True when the member was suspended.</param>
 public sealed record MemberSuspensionSet(NetworkId Network, NodeId Target, bool Suspended) : Event
 {
+    /// <summary>True when a new member is suspended only until a manager approves it, because its join key requires that.</summary>
+    public bool AwaitsApproval { get; init; }
+
     /// <inheritdoc/>
     public override string Action => "member.suspension_set";
 
@@ -57,10 +60,11 @@ public sealed record MemberSuspensionSet(NetworkId Network, NodeId Target, bool 
 
     internal override void Describe(ref AttributeWriter attributes)
     {
-        attributes.Begin(3);
+        attributes.Begin(AwaitsApproval ? 4 : 3);
         attributes.Add("network_id"u8, Network);
         attributes.Add("target_node_id"u8, Target);
         attributes.Add("suspended"u8, Suspended);
+        if (AwaitsApproval) attributes.Add("awaits_approval"u8, true);
     }
 }
 

@@ -133,6 +133,7 @@ public enum Code : ushort
     // Suspension and numbers.
     Suspended = 130,
     RangeFull = 131,
+    ApprovalPending = 132,
 #pragma warning restore CS1591
 }
 

@@ -104,4 +104,7 @@ internal static class StateVersions
 
     /// <summary>Records the kick or the expiry of a member that has used no join key, so that no plan undoes it.</summary>
     public const uint KeylessRemovals = 14;
+
+    /// <summary>Adds join keys that require approval, and members that wait for it.</summary>
+    public const uint Approval = 14;
 }

@@ -39,6 +39,9 @@ public sealed record CreateJoinKey(NetworkId Network, uint KeyId, TokenVerifier 
     /// <summary>True when the key also allows <see cref="EnrolNode"/>. Only an admin can create such a key.</summary>
     public bool Enrols { get; init; }
 
+    /// <summary>True when the machines that the key admits wait until a manager resumes them. It needs <see cref="Enrols"/>.</summary>
+    public bool RequiresApproval { get; init; }
+
     /// <summary>The lifetime of the nodes that the key registers: 30 s to ten years, or 0 for permanent nodes. It needs <see cref="Enrols"/>.</summary>
     public uint NodeLifetimeS { get; init; }
 
@@ -50,7 +53,7 @@ public sealed record CreateJoinKey(NetworkId Network, uint KeyId, TokenVerifier 
 
     internal override MutationSubject Subject => new(Network);
 
-    internal override uint FieldsSinceVersion => Enrols ? StateVersions.Enrolment : 0;
+    internal override uint FieldsSinceVersion => RequiresApproval ? StateVersions.Approval : Enrols ? StateVersions.Enrolment : 0;
 
     internal override bool ReturnsSecret => true;
 
@@ -58,13 +61,15 @@ public sealed record CreateJoinKey(NetworkId Network, uint KeyId, TokenVerifier 
     {
         if (KeyId is 0 or uint.MaxValue || Verifier.Mac.Bytes.IsEmpty) return new(Code.InvalidArgument, "key_id");
         if (Tags.IsDefault || Tags.Contains(null!)) return new(Code.InvalidArgument, "tags");
+        if (RequiresApproval && !Enrols) return new(Code.InvalidArgument, "enrols");
         if (NodeLifetimeS > 0 && !Enrols) return new(Code.InvalidArgument, "node_lifetime_s");
         return ShapeFault.Note(Label, "label") ?? ShapeFault.Node(Node, "node_id") ?? ShapeFault.Network(Network);
     }
 
     internal override void WriteFields(ref FieldWriter w)
     {
-        w.WriteArrayHeader(Enrols ? 12 : 11);
+        var fields = RequiresApproval ? 13 : Enrols ? 12 : 11;
+        w.WriteArrayHeader(fields);
         w.Write(Network);
         w.Write(KeyId);
         w.Write(Verifier.Salt);
@@ -75,12 +80,21 @@ public sealed record CreateJoinKey(NetworkId Network, uint KeyId, TokenVerifier 
         w.Write(Tags);
         w.Write(MemberLifetimeS);
         w.Write(Node);
-        if (Enrols) w.Write(NodeLifetimeS);
+        if (fields > 11) w.Write(NodeLifetimeS);
+        if (fields > 12) w.Write(true);
     }
 
     internal static CreateJoinKey Read(ref FieldReader r)
     {
-        var enrols = r.ReadArrayHeaderOfOneMore(11, since: StateVersions.Enrolment);
+        var fields = r.ReadArrayHeader(int.MaxValue);
+        var fieldsMax = r.StateVersion switch
+        {
+            < StateVersions.Enrolment => 11,
+            < StateVersions.Approval => 12,
+            _ => 13,
+        };
+        if (fields < 11 || fields > fieldsMax) throw new FormatViolationException("wrong number of fields");
+        var enrols = fields > 11;
         return new(r.ReadNetworkId(), r.ReadUInt32(), new(r.ReadSalt(), r.ReadTokenMac()))
         {
             Label = r.ReadText(),
@@ -91,6 +105,7 @@ public sealed record CreateJoinKey(NetworkId Network, uint KeyId, TokenVerifier 
             Node = r.ReadOptionalNodeId(),
             Enrols = enrols,
             NodeLifetimeS = enrols ? r.ReadUInt32() : 0,
+            RequiresApproval = fields > 12 && r.ReadBoolean(),
         };
     }
 
@@ -115,11 +130,13 @@ public sealed record CreateJoinKey(NetworkId Network, uint KeyId, TokenVerifier 
         ImmutableArray<string> tags = [.. Tags.Distinct(StringComparer.Ordinal)];
         var key = new JoinKeyRow(Verifier, Label, c.Actor.Node, c.Now, c.Revision, end, Uses, Used: 0, tags, MemberLifetimeS);
         var setter = c.Actor.Kind == ActorKind.NetworkAdmin ? network.AdminToken!.Value.Setter : default;
-        c.State.PutJoinKey(new(Network, KeyId), key with { Enrols = Enrols, NodeLifetimeS = NodeLifetimeS, TokenSetter = setter });
+        key = key with { Enrols = Enrols, RequiresApproval = RequiresApproval, NodeLifetimeS = NodeLifetimeS, TokenSetter = setter };
+        c.State.PutJoinKey(new(Network, KeyId), key);
         c.Results = new() { KeyId = KeyId };
         c.Emit(new JoinKeyCreated(Network, KeyId, Label, left == 0 ? 0 : (uint)Math.Min(end / 1000, uint.MaxValue), Uses, tags, MemberLifetimeS)
         {
             Enrols = Enrols,
+            RequiresApproval = RequiresApproval,
             NodeLifetimeS = NodeLifetimeS,
         });
         return Code.Ok;

@@ -125,9 +125,23 @@ public sealed record EnrolNode(PublicKey PublicKey, NetworkId Network, uint KeyI
         return RenewAndAnswer(c, id, wasMember: true, isApplied: last is { IsApplied: true } used && used.Name == KeyName);
     }
 
+    // Another key changes no terms, because a manager decides about those that the member has. It is remembered, so that declining the machine covers it.
+    private Code KeepWaiting(MutationContext c, NodeId id, Node node, JoinKeyRow? key)
+    {
+        if (UsedKeys.LastEnrolling(node, Network) is not { } admitting) return Code.JoinTokenInvalid;
+        if (key is { Enrols: true } && !node.UsedJoinKeys.Any(used => used.Name == KeyName))
+        {
+            UsedKeys.Note(c.State, id, KeyName, enrols: true, isApplied: false);
+            UsedKeys.Note(c.State, id, admitting.Name, enrols: true, admitting.IsApplied);
+        }
+
+        return RenewAndAnswer(c, id, wasMember: true, isApplied: admitting.IsApplied && admitting.Name == KeyName);
+    }
+
     private Code EnrolAgain(MutationContext c, NodeId id, Node node)
     {
         var key = JoinKeyUse.FindValid(c, KeyName, Proof);
+        if (c.State.Tables.OnlyAwaitsApproval(Network, id)) return KeepWaiting(c, id, node, key);
         if (c.State.Tables.IsSuspended(Network, id)) return RejectSuspended(c, id, node, key);
         if (key is { Enrols: true } && !node.UsedJoinKeys.Any(used => used.Name == KeyName))
             return RenewAndAnswer(c, id, wasMember: true, JoinKeyTerms.Apply(c, KeyName, key, id));

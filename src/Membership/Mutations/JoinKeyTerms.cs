@@ -12,6 +12,13 @@ internal static class JoinKeyTerms
     /// <summary>Lets a key that is new to a member take effect. Returns true when the member now has all terms of the key.</summary>
     public static bool Apply(MutationContext c, JoinKeyName name, JoinKeyRow key, NodeId id)
     {
+        // Nobody has approved this member for the terms of the key.
+        if (key.RequiresApproval)
+        {
+            UsedKeys.Note(c.State, id, name, enrols: true, isApplied: false);
+            return false;
+        }
+
         var lifetime = SetLifetime(c, name.Network, key, id);
         var tags = SetTags(c, name.Network, key, id);
         var expiry = SetExpiry(c, name.Network, key, id);
@@ -26,6 +33,7 @@ internal static class JoinKeyTerms
     /// <summary>Tries a member's last key again, which has not taken effect wholly. The expiry stays, because each start would otherwise extend it.</summary>
     public static bool ApplyAgain(MutationContext c, JoinKeyName name, JoinKeyRow key, NodeId id)
     {
+        if (key.RequiresApproval) return false;
         var lifetime = SetLifetime(c, name.Network, key, id);
         var tags = SetTags(c, name.Network, key, id);
         var isExpiryKept = !MayReplaceExpiry(c, name.Network, key, id) && EndOfMember(c, key) != c.State.Tables.Ends.OwnEndOf(name.Network, id);

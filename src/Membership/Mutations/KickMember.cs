@@ -35,7 +35,9 @@ public sealed record KickMember(NetworkId Network, NodeId Target, NodeId? Node =
     internal override Code Apply(MutationContext c)
     {
         if (RoleGate.OwnerOrAdmin(c, Network, Node, out var network) is var gate and not Code.Ok) return gate;
-        if (!network.Enterprise) return Code.EnterpriseRequired;
+
+        // A kick also declines a machine that waits for approval, which can happen in any network.
+        if (!network.Enterprise && !c.State.Tables.AwaitsApproval(Network, Target)) return Code.EnterpriseRequired;
         if (!c.State.TryGetMember(Network, Target, out var member)) return Code.NotAMember;
         if (member.Role == Role.Owner) return Code.CannotKickOwner;
         if (member.Role == Role.Admin && RoleGate.ActsAsAdmin(c, Network)) return Code.CannotKickAdmin;

@@ -113,6 +113,11 @@ public sealed record RunTransaction(ImmutableArray<TransactionStep> Steps) : Mut
         if (index > 0) c.State.Header.Revision++;
         var code = index == 0 || ActorGate.IsCurrent(c) ? SuspensionGate.Apply(c, done.Resolve(Steps[index])) : Code.NotAuthorized;
         if (code != Code.Ok) return code;
+
+        // The steps after an enrolment give the machine its resources, so they must not run before its approval.
+        var hasLaterSteps = index < Steps.Length - 1;
+        if (hasLaterSteps && Steps[index].Mutation is EnrolNode enrolment && c.State.Tables.AwaitsApproval(enrolment.Network, c.Results.Node))
+            return Code.ApprovalPending;
         done.Add(c.Results);
         c.EndStep();
         return Code.Ok;

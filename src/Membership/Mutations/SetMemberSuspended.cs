@@ -8,6 +8,7 @@ namespace Membership;
 /// <summary>
 /// <c>set_member_suspended</c>: suspends or resumes a member. A suspended member keeps its role, its tags and its values, but has no peers and no rights.
 /// </summary>
+/// <remarks>Resuming a member that waits for approval approves it. Suspending it turns the wait into an ordinary suspension.</remarks>
 /// <param name="Network">The network.</param>
 /// <param name="Target">The member.</param>
 /// <param name="Suspended">True to suspend the member, and false to resume it.</param>

@@ -15,6 +15,7 @@ internal static class SuspensionGate
         if (tables.Suspensions.IsEmpty || mutation is RenewNode or RunTransaction) return false;
         if (c.Actor.Kind != ActorKind.Node) return tables.IsPausedToken(c.Actor);
         if (mutation is DeregisterNode) return tables.IsSuspendedAnywhere(c.Actor.Node);
+        if (mutation is LeaveNetwork leave && tables.OnlyAwaitsApproval(leave.Network, c.Actor.Node)) return false;
         if (mutation.Subject.Network is { } network && tables.Networks.ContainsKey(network)) return tables.IsSuspended(network, c.Actor.Node);
         return tables.IsSuspended(c.Actor.Node);
     }

@@ -76,6 +76,9 @@ public sealed record MemberAnswer(NodeAddress Address, Role Role, ImmutableArray
 
     /// <summary>True when the node is suspended in all its networks.</summary>
     public bool IsNodeSuspended { get; init; }
+
+    /// <summary>True when the member waits for the approval that its join key requires. It is suspended until a manager resumes it.</summary>
+    public bool AwaitsApproval { get; init; }
 }
 
 /// <summary>A node in a query result.</summary>

@@ -19,6 +19,9 @@ public sealed record JoinKeyAnswer(
     /// <summary>True when the key also registers nodes.</summary>
     public bool Enrols { get; init; }
 
+    /// <summary>True when the machines that the key admits wait for approval.</summary>
+    public bool RequiresApproval { get; init; }
+
     /// <summary>The lifetime of the nodes that the key registers, in seconds; 0 for permanent nodes.</summary>
     public uint NodeLifetimeS { get; init; }
 }
@@ -77,6 +80,7 @@ public sealed partial class Viewer
                    key.UsesMax, key.Used, key.Tags, key.MemberLifetimeS)
                {
                    Enrols = key.Enrols,
+                   RequiresApproval = key.RequiresApproval,
                    NodeLifetimeS = key.NodeLifetimeS,
                },
         ]);

@@ -108,6 +108,7 @@ public sealed partial class Viewer
             IsTemporary = isTemporary,
             IsSuspended = _state.Tables.IsSuspended(address.Network, address.Node),
             IsNodeSuspended = _state.Tables.IsSuspended(address.Node),
+            AwaitsApproval = member.AwaitsApproval,
             OwnExpiresAt = isTemporary ? DateOf(_state.Tables.Ends.OwnEndOf(address.Network, address.Node)) : null,
             TagsSetBy = manages ? Shown(member.TagsSetter, isSet: !member.Tags.IsEmpty) : null,
             ExpirySetBy = manages ? Shown(member.ExpirySetter, isSet: isTemporary) : null,

@@ -74,6 +74,9 @@ internal sealed record JoinKeyRow(
     /// <summary>True when the key also registers nodes.</summary>
     public bool Enrols { get; init; }
 
+    /// <summary>True when the machines that the key admits wait for approval. Such a key always enrols.</summary>
+    public bool RequiresApproval { get; init; }
+
     /// <summary>The lifetime of the nodes that the key registers, in seconds; 0 for permanent nodes.</summary>
     public uint NodeLifetimeS { get; init; }
 

@@ -121,6 +121,7 @@ internal readonly struct MemberMap
             ChangedAt = details.ChangedAt,
             TagsSetter = new(row.TagsSetter, details.TagsSetter),
             ExpirySetter = new(row.ExpirySetter, details.ExpirySetter),
+            AwaitsApproval = row.AwaitsApproval,
         };
     }
 
@@ -130,7 +131,7 @@ internal readonly struct MemberMap
     private readonly struct Row(in Member member, bool hasDetails)
     {
         private readonly ulong _packed = (ulong)member.JoinedAt << 16 | (uint)member.ExpirySetter.Kind << 12 | (uint)member.TagsSetter.Kind << 8
-            | (uint)member.Role << 1 | (hasDetails ? 1u : 0);
+            | (uint)member.Role << 2 | (member.AwaitsApproval ? 2u : 0) | (hasDetails ? 1u : 0);
 
         public long JoinedAt => (long)(_packed >> 16);
 
@@ -140,7 +141,9 @@ internal readonly struct MemberMap
 
         public SetterKind TagsSetter => (SetterKind)((_packed >> 8) & 15);
 
-        public Role Role => (Role)((byte)_packed >> 1);
+        public Role Role => (Role)((byte)_packed >> 2);
+
+        public bool AwaitsApproval => (_packed & 2) != 0;
 
         public bool HasDetails => (_packed & 1) != 0;
     }

@@ -65,7 +65,14 @@ internal static partial class RecordFormat
 
     public static void Write(ref FieldWriter w, JoinKeyName name, JoinKeyRow key)
     {
-        w.WriteArrayHeader(!key.TokenSetter.IsNobody ? 15 : key.Enrols ? 14 : 13);
+        var fields = key switch
+        {
+            { RequiresApproval: true } => 16,
+            { TokenSetter.IsNobody: false } => 15,
+            { Enrols: true } => 14,
+            _ => 13,
+        };
+        w.WriteArrayHeader(fields);
         w.Write(name.Network);
         w.Write(name.Id);
         w.Write(key.Verifier.Salt);
@@ -79,22 +86,24 @@ internal static partial class RecordFormat
         w.Write(key.Used);
         w.Write(key.Tags);
         w.Write(key.MemberLifetimeS);
-        if (key.Enrols || !key.TokenSetter.IsNobody) w.Write(key.NodeLifetimeS);
-        if (!key.TokenSetter.IsNobody) w.Write(key.TokenSetter);
+        if (fields > 13) w.Write(key.NodeLifetimeS);
+        if (fields > 14) w.Write(key.TokenSetter);
+        if (fields > 15) w.Write(true);
     }
 
     public static (JoinKeyName Name, JoinKeyRow Key) ReadJoinKey(ref FieldReader r, Limits limits)
     {
-        var fields = r.ReadArrayHeader(15) is >= 13 and var count ? count : throw new FormatViolationException("wrong number of fields");
+        var fields = r.ReadArrayHeader(16) is >= 13 and var count ? count : throw new FormatViolationException("wrong number of fields");
         return (
             new(r.ReadNetworkId(), r.ReadUInt32()),
             new(
                 new(r.ReadSalt(), r.ReadTokenMac()), r.ReadText(), r.ReadNodeId(), r.ReadTime(), r.ReadUInt64(), ReadEnd(ref r), r.ReadUInt32(), r.ReadUInt32(),
                 r.ReadTexts(limits.TagsMax), r.ReadUInt32())
             {
-                Enrols = fields == 14,
+                Enrols = fields is 14 or 16,
                 NodeLifetimeS = fields > 13 ? r.ReadUInt32() : 0,
                 TokenSetter = fields > 14 ? r.ReadNodeId() : default,
+                RequiresApproval = fields > 15 && r.ReadBoolean(),
             });
     }
 

@@ -228,7 +228,10 @@ internal static partial class RecordFormat
 
     public static void Write(ref FieldWriter w, MemberKey key, in Member member)
     {
-        var fields = member.TagsSetter != default || member.ExpirySetter != default ? 9 : member.ChangedAt != 0 ? 7 : 6;
+        var fields = member.AwaitsApproval ? 10
+            : member.TagsSetter != default || member.ExpirySetter != default ? 9
+            : member.ChangedAt != 0 ? 7
+            : 6;
         w.WriteArrayHeader(fields);
         w.Write(key.Network);
         w.Write(key.Node);
@@ -240,18 +243,20 @@ internal static partial class RecordFormat
         if (fields < 9) return;
         Write(ref w, member.TagsSetter);
         Write(ref w, member.ExpirySetter);
+        if (fields > 9) w.Write(true);
     }
 
     public static (MemberKey Key, Member Member) ReadMember(ref FieldReader r, Limits limits)
     {
-        var fields = r.ReadArrayHeader(9) is (6 or 7 or 9) and var count ? count : throw new FormatViolationException("wrong number of fields");
+        var fields = r.ReadArrayHeader(10) is (6 or 7 or 9 or 10) and var count ? count : throw new FormatViolationException("wrong number of fields");
         return (
             new(r.ReadNetworkId(), r.ReadNodeId()),
             new(FieldFormats.ReadRole(ref r), r.ReadTime(), r.ReadUInt64(), r.ReadTexts(limits.TagsMax))
             {
                 ChangedAt = fields > 6 ? r.ReadUInt64() : 0,
-                TagsSetter = fields == 9 ? ReadSetter(ref r) : default,
-                ExpirySetter = fields == 9 ? ReadSetter(ref r) : default,
+                TagsSetter = fields >= 9 ? ReadSetter(ref r) : default,
+                ExpirySetter = fields >= 9 ? ReadSetter(ref r) : default,
+                AwaitsApproval = fields > 9 && r.ReadBoolean(),
             });
     }
 

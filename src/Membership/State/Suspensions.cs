@@ -17,12 +17,20 @@ internal static class Suspensions
     /// <summary>Returns true when any node, member or key pair is suspended. It reads no record, so the state need not be borrowed.</summary>
     public static bool HasSuspensions(this in Tables t) => !t.Suspensions.IsEmpty || !t.Joins.SuspendedPairs.IsEmpty;
 
-    /// <summary>Returns true when a node is suspended in all networks, or in a live one.</summary>
+    /// <summary>Returns true for a member that waits for approval. Its membership is suspended.</summary>
+    public static bool AwaitsApproval(this in Tables t, NetworkId network, NodeId node) =>
+        !t.Suspensions.IsEmpty && t.Members.TryGetValue(network, node, out var member) && member.AwaitsApproval;
+
+    /// <summary>Returns true for a member that waits for approval, and whose node no admin has suspended.</summary>
+    public static bool OnlyAwaitsApproval(this in Tables t, NetworkId network, NodeId node) => t.AwaitsApproval(network, node) && !t.IsSuspended(node);
+
+    /// <summary>Returns true when a node is suspended in all networks, or in a live one. Waiting for approval does not count.</summary>
     public static bool IsSuspendedAnywhere(this in Tables t, NodeId node)
     {
         var (from, to) = Ranges.OfNode(node);
         foreach (var ((_, network), _) in t.Suspensions.Between(from, to))
         {
+            if (t.AwaitsApproval(network, node)) continue;
             if (network.IsBackbone || (t.Networks.ContainsKey(network) && t.HasMember(network, node))) return true;
         }
 

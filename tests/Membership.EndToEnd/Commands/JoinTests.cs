@@ -62,6 +62,31 @@ public sealed class JoinTests(RunningCluster cluster)
     }
 
     [Fact]
+    public async Task A_machine_waits_for_approval_until_it_is_resumed()
+    {
+        var ((network, _), file) = (await cluster.CreateAsync(JoinRule.Invite), cluster.NewPath());
+        (await Tool.RunAsync("node", "keygen", file)).Succeeded();
+        (await cluster.RunAsync($"join-key create {network} --requires-approval")).Failed(ExitCode.WrongArgument, "wrong_argument");
+        var created = await cluster.RunAsync($"join-key create {network} --enrols --requires-approval");
+        Assert.Equal("yes", created.Value("requires_approval"));
+        Assert.Contains("requires_approval", (await cluster.RunAsync($"join-key list {network}")).Output, StringComparison.OrdinalIgnoreCase);
+        string[] enrol =
+        [
+            "node", "enrol", "--key", file, "--join-key-file", cluster.Write(created.Value("key")), "--cluster", RunningCluster.ClusterId,
+            "--endpoints", cluster.EndPoints,
+        ];
+
+        var warned = await Tool.RunAsync(enrol);
+        Assert.StartsWith("warning: the machine waits for approval", warned.Error, StringComparison.Ordinal);
+        var waiting = warned with { Error = "" };
+        Assert.Equal("yes", waiting.Value("awaits_approval"));
+        Assert.Contains("awaits_approval", (await cluster.RunAsync($"member list {network}")).Output, StringComparison.OrdinalIgnoreCase);
+
+        (await cluster.RunAsync($"member resume {network} {waiting.Value("node_id")}")).Succeeded();
+        Assert.Equal("no", (await Tool.RunAsync(enrol)).Value("awaits_approval"));
+    }
+
+    [Fact]
     public async Task A_key_has_limits_unless_they_are_lifted_in_words()
     {
         var (network, _) = await cluster.CreateAsync();

@@ -45,7 +45,7 @@ public sealed class MembershipJsonConverterTests
         AssertJson(
             """{"address":"1:0001.0000.0007","role":"admin","tags":["web"],"taskExec":false,"joinedAt":5,"publicKey":null,"externalId":null,"""
                 + """ "renewedAt":null,"expiresAt":null,"isTemporary":false,"ownExpiresAt":null,"tagsSetBy":"node:3","expirySetBy":null,""".TrimStart()
-                + """ "isSuspended":false,"isNodeSuspended":false}""".TrimStart(),
+                + """ "isSuspended":false,"isNodeSuspended":false,"awaitsApproval":false}""".TrimStart(),
             new MemberAnswer(new(new(1), new(7)), Role.Admin, ["web"], false, 5) { TagsSetBy = new(SetterKind.Node, new(3)) });
         AssertJson(
             $$"""{"publicKey":"{{Key}}","node":7,"cause":"kicked","removedAt":5,"keyIds":[9],"refusedFrom":null}""",

@@ -72,7 +72,7 @@ internal sealed record Flood(string Command, int Seed)
         ("text", _) => new string((char)('a' + (signer?.Id.Value ?? 0) % 26), Pick(field.Name, 200, 4_000)),
         (_, "text") => $"{i}".PadLeft(Pick(field.Name, 1, 250), 'x'),
         (_, "token") => Token,
-        (_, "flag") => Pick(field.Name, true, i % 2 == 0),
+        (_, "flag" or "enrolment") => Pick(field.Name, true, i % 2 == 0),
         (_, "texts") => new JsonArray([.. Enumerable.Range(0, Pick(field.Name, 1, 10)).Select(k => JsonValue.Create($"{k}-{i}".PadRight(32, 'x')))]),
         (_, "pairs") => new JsonArray([.. Enumerable.Range(0, Pick(field.Name, 1, 256)).Select(k => JsonValue.Create($"{k}-{i}".PadRight(32, 'x') + ":*"))]),
         _ => JsonNode.Parse(field.ValidLiteral),

@@ -48,7 +48,7 @@ internal static class CommandTable
         "set_node_expiry node_id:node expires_in_s:int64",
         "set_node_ephemeral node_id:node lifetime_s:uint32",
         "renew_node node_id:node",
-        "create_join_key network_id:network label:text? expires_in_s:int64? uses:uint32? tags:texts? member_lifetime_s:uint32? node_id:node? enrols:flag?",
+        "create_join_key network_id:network label:text? expires_in_s:int64? uses:uint32? tags:texts? member_lifetime_s:uint32? node_id:node? enrols:enrolment?",
         "revoke_join_key network_id:network key_id:uint32 node_id:node?",
         "join_with_key node_id:node key:join_key",
         "enrol_node public_key:text key:join_key key_proof:text?",
@@ -131,7 +131,7 @@ internal sealed record CommandField(string Name, string Kind, bool IsOptional)
     public string ValidLiteral => Kind switch
     {
         "node" or "holder" or "network" or "uint16" or "uint32" or "uint64" or "int64" or "member" or "inbox" or "count" or "wait" or "piece" => "7",
-        "flag" => "true",
+        "flag" or "enrolment" => "true",
         "ports" => "[80,443]",
         "texts" => "[\"a\",\"b\"]",
         "action" => "\"network.joined\"",
@@ -173,7 +173,7 @@ internal sealed record CommandField(string Name, string Kind, bool IsOptional)
         "wait" => Numbers("30001"),
         "member" => ["true", "-1", "1.5", "[]", "{}", "4294967296", "\"\"", "\"-1\"", "\"x\"", "\" 1\"", "\"18446744073709551616\""],
         "inbox" => ["true", "-1", "1.5", "[]", "{}", "65536", "\"\"", "\"-1\"", "\"x\"", "\" 1\"", "\"18446744073709551616\""],
-        "flag" => ["0", "1", "\"true\"", "[]", "{}", "\"\""],
+        "flag" or "enrolment" => ["0", "1", "\"true\"", "[]", "{}", "\"\""],
         "text" or "action" => ["0", "1", "true", "[]", "{}"],
         "consistency" => ["0", "true", "[]", "{}", "\"\"", "\"Stale\"", "\"strong\""],
         "token" => ["0", "true", "[]", "{}", $"\"{new string('x', 257)}\"", $"\"{new string('é', 129)}\""],

@@ -173,6 +173,7 @@ public sealed class OpenApiTests(SharedReplica shared)
         return types == kind switch
         {
             "flag" => JsonSchemaType.Boolean,
+            "enrolment" => JsonSchemaType.Boolean | JsonSchemaType.String,
             "ports" or "texts" or "actions" or "pairs" or "roles" or "steps" or "conditions" => JsonSchemaType.Array,
             "document" or "clearable" => JsonSchemaType.Object | JsonSchemaType.String,
             "member" or "inbox" => JsonSchemaType.Integer | JsonSchemaType.String,

@@ -94,6 +94,7 @@ internal static class GoldenProposals
         ["create_join_key.least"] = By(Actor.Admin(), Permissive.JoinKey(new(1), 7, Verifier(4))),
         ["create_join_key.most"] = By(Actor.ForNode(new(1)), FullKey with { Node = new NodeId(1) }),
         ["create_join_key.enrols"] = By(Actor.Admin(), FullKey with { Enrols = true, NodeLifetimeS = 300 }),
+        ["create_join_key.requires_approval"] = By(Actor.Admin(), FullKey with { Enrols = true, RequiresApproval = true }),
         ["enrol_node.by_key"] = Signed(Actor.ForKey(Key(7)), new EnrolNode(Key(7), new(1), 7, Verifier(4).Mac, Code.SignatureInvalid)),
         ["set_peer_rules.some"] = By(Actor.Admin(), new SetPeerRules(new(300), new(new TagPair("web", "db"), new TagPair("hub", TagPair.Any)), new(2))),
         ["set_peer_rules.none"] = By(Actor.Admin(), new SetPeerRules(new(300), PeerRules.Nobody)),

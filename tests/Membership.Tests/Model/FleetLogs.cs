@@ -61,6 +61,7 @@ internal static class FleetLogs
         Case("a key replaces some terms, but not all", step => IsNewest(step) && step.Emitted<MemberTagsChanged>().Any()
             && step.Sent<EnrolNode>().Any(sent => sent.Outcome.Results is { Flag: true, Network.IsBackbone: false })),
         Case("a suspended machine enrols", step => IsNewest(step) && step.Had<EnrolNode>(Code.Suspended)),
+        Case("a machine waits for approval", step => step.Emitted<MemberSuspensionSet>().Any(set => set.AwaitsApproval)),
         Case("a node returns with its fixed expiry", step => step.Emitted<NodeRegistered>().Any() && step.Emitted<NodeExpirySet>().Any()),
         Case("the upgrade keeps an expiry", step => step.Command is Upgrade && !step.After.Tables.Joins.KeptExpiries.IsEmpty),
         Case("a guest is refused", step => step.Outcomes is [{ Code: Code.RoleRequired, Results.Number: > 0 }]),
@@ -94,10 +95,11 @@ internal static class FleetLogs
         from tags in Gen.Elements<string[]>(["web"], ["db"], [])
         from lifetime in Gen.Elements<uint>(0, 0, 30, 90)
         from lease in enrols ? Gen.Elements<uint>(0, 0, 20, 60) : Gen.Constant(0u)
+        from waits in Chance(enrols && pick.History.State.Version >= StateVersions.Approval ? 30 : 0)
         let terms = Field.Of<CreateJoinKey>(
             $"uses={uses}{string.Concat(tags.Select(tag => $" tags={tag}"))} member_lifetime={lifetime}s"
-                + (enrols ? $" enrols node_lifetime={lease}s" : ""),
-            m => m with { Uses = uses, Tags = [.. tags], MemberLifetimeS = lifetime, Enrols = enrols, NodeLifetimeS = lease })
+                + (enrols ? $" enrols node_lifetime={lease}s" : "") + (waits ? " requires_approval" : ""),
+            m => m with { Uses = uses, Tags = [.. tags], MemberLifetimeS = lifetime, Enrols = enrols, RequiresApproval = waits, NodeLifetimeS = lease })
         select (Command)(Request.CreateKey(network, (uint)KeysOf(pick).Length + 1).With(terms) with { Sender = sender });
 
     private static Gen<Command> UseKey(Picker pick) => KeysOf(pick) is not [_, ..] keys ? CreateKey(pick) :

@@ -74,7 +74,10 @@ internal sealed partial class MembershipModel
                 + $" {string.Join(',', n.Pairs)} {n.IsOwnedByRegistry}";
             yield return (id, (n.Name, n.JoinRule, n.Enterprise, n.JoinToken?.Version, n.AdminToken?.Version, n.MaxMembers, n.Description, lists));
             foreach (var member in n.Members)
-                yield return (Scope.Of(id, new(member.Node)), (member.Role, string.Join(',', member.Tags), member.End, member.IsSuspended));
+            {
+                var content = (member.Role, string.Join(',', member.Tags), member.End, member.IsSuspended, member.AwaitsApproval);
+                yield return (Scope.Of(id, new(member.Node)), content);
+            }
         }
     }
 }

@@ -47,7 +47,8 @@ internal sealed partial class MembershipModel
             ("network_id", network.Id), ("key_id", m.KeyId), ("label", m.Label), ("expires_at", key.End / 1000 ?? 0), ("uses", m.Uses), ("tags", key.Tags),
             ("member_lifetime_s", m.MemberLifetimeS),
         ];
-        Own("join_key.created", m.Enrols ? [.. attributes, ("enrols", true), ("node_lifetime_s", m.NodeLifetimeS)] : attributes);
+        if (m.Enrols) attributes = [.. attributes, ("enrols", true), ("node_lifetime_s", m.NodeLifetimeS)];
+        Own("join_key.created", m.RequiresApproval ? [.. attributes, ("requires_approval", true)] : attributes);
         return Code.Ok;
     }
 
@@ -116,11 +117,20 @@ internal sealed partial class MembershipModel
         var member = network.Member(node.Id)!;
         var used = node.UsedKeys.FindAll(held => held.Network == network.Id);
         var key = LiveKey(m.Network, m.KeyId) is { Made.Enrols: true } live && live.Made.Verifier.Mac == m.Proof ? live : null;
+        if (member.AwaitsApproval && !node.IsSuspended) return EnrolWaiting(m, network, node, key);
         if (IsSuspended(network, node.Id))
         {
             // A suspended member needs the same proof, but no key takes effect.
             if (Version >= 14) return key is not null || used.Exists(held => held.Enrols) ? RejectSuspended(m) : Code.JoinTokenInvalid;
             if (key is not null && !used.Exists(held => held.Enrols)) return Enrolled(network, node, wasMember: true, isApplied: false);
+            key = null;
+        }
+
+        if (key is { Made.RequiresApproval: true })
+        {
+            // The key gives an active member nothing, but counts as one of its keys.
+            if (!used.Exists(held => held.Id == m.KeyId)) Remember(network, key, node, isApplied: false);
+            used = node.UsedKeys.FindAll(held => held.Network == network.Id);
             key = null;
         }
 
@@ -281,7 +291,7 @@ internal sealed partial class MembershipModel
     {
         var id = key.Made.KeyId;
         var byKey = EndByKey(network, key, node);
-        var member = Admit(network, node, key: id);
+        var member = Admit(network, node, key: id, needsApproval: key.Made.RequiresApproval);
         member.TagsSetter = member.ExpirySetter = Recorded(SetterKind.JoinKey);
         if (key.Tags.Count > 0) GiveTags(network, member, key.Tags);
         if (HasGuests) LimitByKey(network, key, member, byKey);

@@ -22,13 +22,14 @@ internal sealed partial class MembershipModel
     }
 
     /// <summary>Adds a member. Before state version 14, the first member becomes the owner, regardless of pre-assigned roles.</summary>
-    private ModelMember Admit(ModelNetwork network, ModelNode node, Role? given = null, uint? key = null)
+    private ModelMember Admit(ModelNetwork network, ModelNode node, Role? given = null, uint? key = null, bool needsApproval = false)
     {
         var isFirst = Version < 14 && network.Members.Count == 0;
         var role = isFirst ? Role.Owner : given ?? PreAssigned(network, node) ?? Role.Member;
         network.Members.Add(NewMember(node.Id, role));
         var wasSuspended = ModelRemovals.IsSuspended(network, node);
-        ModelRemovals.Admit(network, node);
+        var waits = needsApproval && !wasSuspended;
+        if (!waits) ModelRemovals.Admit(network, node);
         if (key is null) Kept.Forget(node.Key, network.Id);
         _results = new(Role: role);
 
@@ -36,7 +37,8 @@ internal sealed partial class MembershipModel
         if (key is { } id) attributes.Add(("key_id", id));
         Own("network.joined", [.. attributes]);
         if (isFirst) OwnerChanged(network, 0, node.Id, "first_joiner");
-        Suspend(network, network.Members[^1], wasSuspended);
+        if (waits) BeginWait(network, network.Members[^1]);
+        else Suspend(network, network.Members[^1], wasSuspended);
         RevokeTokensOf(node.Id);
         if (Invites.Find(invite => invite.Network == network.Id && invite.Target == node.Id) is { } held) Drop(held, "joined");
         DropRequest(network, node.Id, "joined");
@@ -66,7 +68,7 @@ internal sealed partial class MembershipModel
         if (Fields(m.Network, m.Target, m.Node) is not Code.Ok and var fault) return fault;
         if (ManagerGate(m.Network, m.Node) is not Code.Ok and var refusal) return refusal;
         var network = Network(m.Network)!;
-        if (!network.Enterprise) return Code.EnterpriseRequired;
+        if (!network.Enterprise && network.Member(m.Target.Value) is not { AwaitsApproval: true }) return Code.EnterpriseRequired;
         if (network.Member(m.Target.Value) is not { } target) return Code.NotAMember;
         if (target.Role == Role.Owner) return Code.CannotKickOwner;
         if (target.Role == Role.Admin && ActsAsAdminOf(network)) return Code.CannotKickAdmin;
@@ -80,7 +82,10 @@ internal sealed partial class MembershipModel
     private void TakeOut(ModelNetwork network, uint node, ModelDeparture departure)
     {
         var member = network.Member(node)!;
-        if (IsSuspended(network, node)) Removals.DepartSuspended(network, Node(new(node))!);
+        var isBlocked = IsSuspendedByCaller(network, node);
+        if (isBlocked || departure.IsByCaller) EndWait(network, member);
+        if (member.AwaitsApproval) GiveUpWait(network, Node(new(node))!);
+        else if (isBlocked) Removals.DepartSuspended(network, Node(new(node))!);
         else if (HasGuests) Removals.Depart(network, Node(new(node))!, departure);
         else RememberEnd(network, Node(new(node))!, departure.IsByCaller);
         var pair = Node(new(node))!.Key;

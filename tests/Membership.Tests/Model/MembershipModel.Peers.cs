@@ -51,7 +51,8 @@ internal sealed partial class MembershipModel
 
     private void Suspend(ModelNetwork network, ModelMember member, bool isSuspended)
     {
-        if (member.IsSuspended == isSuspended) return;
+        if (member.IsSuspended == isSuspended && !member.AwaitsApproval) return;
+        EndWait(network, member);
         member.IsSuspended = isSuspended;
         Own("member.suspension_set", ("network_id", network.Id), ("target_node_id", member.Node), ("suspended", isSuspended));
     }
@@ -79,7 +80,8 @@ internal sealed partial class MembershipModel
     {
         RenewNode => false,
         _ when _actor.Kind != ActorKind.Node => HasPausedToken,
-        DeregisterNode => IsSuspended(null, _actor.Id) || Networks.Exists(network => IsSuspended(network, _actor.Id)),
+        DeregisterNode => IsSuspended(null, _actor.Id) || Networks.Exists(network => IsSuspendedByCaller(network, _actor.Id)),
+        LeaveNetwork leave => IsSuspendedByCaller(Network(leave.Network), _actor.Id),
         _ => IsSuspended(mutation.Subject.Network is { } id ? Network(id) : null, _actor.Id),
     };
 

@@ -48,6 +48,7 @@ internal sealed partial class MembershipModel
             var isReplaced = IsStale(_actor);
             if (isReplaced) Hits.Add("step", "credential replaced");
             var outcome = isReplaced ? new(Code.NotAuthorized, Revision) : Run(Linked(m, step, results), events);
+            if (outcome.IsOk && i < m.Steps.Length - 1 && LeavesWaiting(step.Mutation, outcome)) outcome = new(Code.ApprovalPending, Revision);
             if (!outcome.IsOk)
             {
                 restore();

@@ -168,6 +168,7 @@ internal sealed partial class MembershipModel(Limits limits)
         CreateNetwork { Creator: null } or TransferOwnership { ToRegistry: true } when Version < 14 => Code.InvalidArgument,
         DeregisterNode { AllowReturn: true } when Version < 12 => Code.InvalidArgument,
         RegisterNode { RequireNew: true } when Version < 11 => Code.InvalidArgument,
+        CreateJoinKey { RequiresApproval: true } when Version < 14 => Code.InvalidArgument,
         CreateJoinKey { Enrols: true } when Version < 10 => Code.InvalidArgument,
         DeclareValue { Declaration.Scopes: not ScopeKinds.Any } when Version < 9 => Code.InvalidArgument,
         DeclareValue { Declaration.Readers: ValueAccess.Peers } when Version < 10 => Code.InvalidArgument,

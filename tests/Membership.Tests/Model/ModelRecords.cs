@@ -50,6 +50,7 @@ internal sealed class ModelMember
     public required long JoinedAt { get; init; }
     public List<string> Tags { get; set; } = [];
     public bool IsSuspended { get; set; }
+    public bool AwaitsApproval { get; set; }
 
     public long? End { get; set; }
 

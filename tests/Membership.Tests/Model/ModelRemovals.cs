@@ -64,7 +64,8 @@ internal sealed class ModelRemovals(MembershipModel model)
             var removal = network.Removals.GetValueOrDefault(node.Key);
             if (removal is null && !KeysOf(network, node).Exists(used => network.Keys.ContainsKey(used.Id))) continue;
             if (removal is null || (departure.IsByCaller && !IsSuspended(network, node))) removal = New(departure.Cause, network, node);
-            if (!removal.IsByCaller) removal = ByDates(removal, node.FixedEnd);
+            var ofFormerNode = model.Version >= 14 && removal.Node != node.Id ? removal.NodeEnd : null;
+            if (!removal.IsByCaller) removal = ByDates(removal, new[] { ofFormerNode, node.FixedEnd }.Min());
             Store(network, node.Key, removal);
             if (removal.Cause != RemovalCause.None) node.FormerKeys.ForEach(pair => Store(network, pair, removal));
         }

@@ -33,7 +33,7 @@ internal static class StateView
             {
                 var key = new JoinKeyRow(
                     made.Verifier, made.Label, new(creator), 0, 0, end ?? ExpiryTables.Never, made.Uses, used, [.. tags], made.MemberLifetimeS);
-                view.AddJoinKey(id, key with { Enrols = made.Enrols, NodeLifetimeS = made.NodeLifetimeS });
+                view.AddJoinKey(id, key with { Enrols = made.Enrols, RequiresApproval = made.RequiresApproval, NodeLifetimeS = made.NodeLifetimeS });
                 foreach (var (pair, removed) in network.Keys[id].RemovedPairs) view.Add(("removed pair", pair, removed.End, removed.Revision));
             }
 
@@ -43,6 +43,7 @@ internal static class StateView
             {
                 view.AddMember(member.Node, member.Role, member.JoinedAt, member.Tags, member.End ?? ExpiryTables.Never);
                 view.Add(("set by", member.TagsSetter, member.ExpirySetter, member.ImposedEnd, member.IsSuspended));
+                view.Add(("awaits approval", member.AwaitsApproval));
                 view.AddChange(model.UnchangedSince(Scope.Of(new(network.Id), new(member.Node))));
             }
         }
@@ -166,6 +167,7 @@ internal static class StateView
             Assert.True(t.Members.TryGetValue(id, node, out var member));
             view.AddMember(node.Value, member.Role, member.JoinedAt, member.Tags, t.Ends.OwnEndOf(id, node));
             view.Add(("set by", member.TagsSetter, member.ExpirySetter, EndOrNull(t.Ends.ImposedEndOf(id, node)), t.Suspensions.ContainsKey(new(node, id))));
+            view.Add(("awaits approval", member.AwaitsApproval));
             view.AddChange(Math.Max(Math.Max(member.JoinRevision, member.ChangedAt), knownSince));
         }
     }
@@ -211,8 +213,9 @@ internal static class StateView
             uint id, PublicKey key, uint version, string externalId, bool taskExec, long registeredAt, IEnumerable<PublicKey> former) =>
             Add(("node", id, key, version, externalId, taskExec, registeredAt, string.Join(',', former)));
 
-        public void AddJoinKey(uint id, JoinKeyRow key) =>
-            Add(("join key", id, key.Verifier, key.Label, key.Creator, key.End, key.UsesMax, key.Used, string.Join(',', key.Tags), key.MemberLifetimeS, key.Enrols, key.NodeLifetimeS));
+        public void AddJoinKey(uint id, JoinKeyRow key) => Add((
+            "join key", id, key.Verifier, key.Label, key.Creator, key.End, key.UsesMax, key.Used, string.Join(',', key.Tags), key.MemberLifetimeS, key.Enrols,
+            key.NodeLifetimeS, key.RequiresApproval));
 
         public void AddRemoval(PublicKey pair, ModelRemoval removal) => Add(("removal", pair, removal with { Keys = [] }, string.Join(',', removal.Keys)));
 

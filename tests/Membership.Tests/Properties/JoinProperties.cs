@@ -60,6 +60,9 @@ public sealed class JoinProperties(ITestOutputHelper output) : LifetimePropertie
                 {
                     if (happened is JoinKeyCreated key) admitted[(key.Network, key.KeyId)] = key.Enrols ? [] : null;
                     if (happened is RemovalLifted lifted) Forget(lifted.Network, new CredentialRecords(step.After).FindNode(lifted.PublicKey) ?? default);
+
+                    // A machine that only waits may return with the same key.
+                    if (happened is MemberSuspensionSet { AwaitsApproval: true } waiting) Forget(waiting.Network, waiting.Target);
                     if (happened is NetworkLeft { Cause: DepartureCause.Expired } left) expiredAt[(left.Network, left.Node)] = LatestTimeOf(step);
                     if (happened is not NetworkJoined join) continue;
 

@@ -18,6 +18,7 @@ internal sealed partial class MutationParser
             Tags = [.. a.Named("tags")?.Split(',') ?? []],
             MemberLifetimeS = Seconds(a.Named("member_lifetime") ?? "0s"),
             Enrols = a.Flag("enrols"),
+            RequiresApproval = a.Flag("requires_approval"),
             NodeLifetimeS = Seconds(a.Named("node_lifetime") ?? "0s"),
             Node = Claimed(a),
         },

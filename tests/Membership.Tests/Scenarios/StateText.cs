@@ -137,6 +137,7 @@ internal sealed class StateText(ScenarioNames names)
         t.Members.TryGetValue(network, node, out var member);
         var line = $"{member.Role.ToText()} {names.TextOf(node)} joined={ScenarioTime.ToText(member.JoinedAt)}";
         if (t.IsSuspended(network, node)) line += " suspended";
+        if (member.AwaitsApproval) line += " awaits_approval";
         return member.Tags.IsDefaultOrEmpty ? line : $"{line} tags={string.Join(',', member.Tags)}";
     }
 

@@ -91,6 +91,7 @@ public sealed class CodeTextTests
         too_many_memberships: too many
         suspended: cannot
         range_full: cannot
+        approval_pending: cannot
         replica_not_found: not found
         replica_in_use: already
         replica_not_ready: cannot

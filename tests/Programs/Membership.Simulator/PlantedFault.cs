@@ -234,8 +234,8 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
             new("rule: mesh: a suspended node rotates its key", SuspensionGate, "mutation is RenewNode", "(ON && mutation is RotateNodeKey) || ..."),
             new("rule: mesh: a suspended member deregisters itself", SuspensionGate, "mutation is DeregisterNode", "!ON && ..."),
             new(
-                "rule: mesh: a suspension drops the tags", Rules + "Suspension.cs", "ChangeMember(network, node, member)",
-                "ChangeMember(network, node, ON ? member with { Tags = [] } : member)"),
+                "rule: mesh: a suspension drops the tags", Rules + "Suspension.cs", "member with { AwaitsApproval = false }",
+                "member with { AwaitsApproval = false, Tags = ON ? [] : member.Tags }"),
             new("rule: mesh: a new key ends a suspension", Rules + "Removals.cs", "state.Tables.Joins.SuspendedPairs.IsEmpty", "ON || ..."),
         ],
         ["NumberProperties"] =

@@ -85,7 +85,7 @@ internal static class MemberCatalogue
             Rejections =
             [
                 .. ManagerGate,
-                NotEnterprise,
+                new(EnterpriseRequired, "The network lacks the enterprise flag, and the target does not [wait for approval](../admission.md#approval)."),
                 TargetNotMember,
                 new(CannotKickOwner, "The target is the owner."),
                 new(CannotKickAdmin, "Both the target and the caller (or its token) have the `admin` role. An admin therefore cannot kick itself."),

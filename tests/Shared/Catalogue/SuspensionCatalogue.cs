@@ -35,9 +35,10 @@ internal static class SuspensionCatalogue
                   [`lift_removal`](lift_removal.md), its join keys reject the machine, and enrolling with another key gets `suspended`. Any other admission
                   makes it a suspended member again.
                 - Suspension does not invalidate existing certificates, or stop a new key pair from enrolling with a reusable join key.
+                - Resuming a member that [waits for approval](../admission.md#approval) approves it. Suspending it turns the wait into an ordinary suspension.
                 - [Node suspension](set_node_suspended.md) is independent. A member is active only if neither its membership nor its node is suspended.
                 """,
-            Events = [new("member.suspension_set", "The suspension changes.")],
+            Events = [new("member.suspension_set", "The suspension changes, or a wait for approval ends.")],
             MayYieldNoEvent = true,
             Answer = new() { ["suspended"] = "Echoed from the request." },
         },

@@ -37,7 +37,8 @@ internal static class TransactionCatalogue
         new(
             null,
             "A step fails one of its command's checks, which see the changes of earlier steps. The code is `not_authorized` if an earlier step replaced or "
-            + "removed the caller's key or token. A suspended caller's step gets `suspended` if it would as a standalone command."),
+            + "removed the caller's key or token. A suspended caller's step gets `suspended` if it would as a standalone command. An "
+            + "enrolment that is not the last step gets `approval_pending` if the machine [waits for approval](../admission.md#approval)."),
     ];
 
     public static CommandEntry[] Entries { get; } =

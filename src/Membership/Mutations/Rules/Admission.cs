@@ -22,7 +22,7 @@ internal static class Admission
     public static bool HasMemberships(MutationContext c, NodeId node, int count) => c.State.Tables.Members.HasAtLeast(node, count);
 
     /// <summary>Adds the node as a member and emits the events.</summary>
-    public static void Admit(MutationContext c, Network network, NodeId id, Node node, Role? given = null, uint? keyId = null)
+    public static void Admit(MutationContext c, Network network, NodeId id, Node node, Role? given = null, uint? keyId = null, bool requiresApproval = false)
     {
         // Only up to state version 13 can a network lack an owner. Its first member then gets that role.
         var empty = !c.State.Tables.HasOwner(network);
@@ -32,8 +32,7 @@ internal static class Admission
         c.Emit(new NetworkJoined(id, network.Id, role) { KeyId = keyId });
         if (empty) c.EmitOwnerChanged(new(network.Id, NodeId.Nobody, id, OwnerChangeCause.FirstJoiner));
         if (c.StateVersion == 11) Version11Expiry.RevokeTokens(c, network.Id, id);
-        var wasSuspended = c.StateVersion >= StateVersions.Guests && Removals.NoteAdmission(c.State, network.Id, id, node.PublicKey);
-        if (wasSuspended) Suspension.Set(c, network.Id, id, isSuspended: true);
+        if (c.StateVersion >= StateVersions.Guests) SetStanding(c, network.Id, id, node.PublicKey, requiresApproval);
         if (keyId is null) KeptExpiries.Forget(c.State, network.Id, id);
         if (!network.JoinRule.HasInvites()) return;
         InviteRemoval.Remove(c, id, network.Id, InviteRevokeCause.Joined);
@@ -70,5 +69,13 @@ internal static class Admission
         c.Emit(new MemberExpirySet(network, id, c.State.DateOf(end)));
         if (c.StateVersion == 11) Version11Expiry.RevokeTokens(c, network, id);
         return c.State.DateOf(end);
+    }
+
+    // A waiting machine keeps its removal. It could otherwise shed the removal by leaving, and return with the key that the removal had blocked.
+    private static void SetStanding(MutationContext c, NetworkId network, NodeId id, PublicKey pair, bool requiresApproval)
+    {
+        var waits = requiresApproval && c.State.FindRemoval(new(network, pair)) is not { Cause: RemovalCause.Suspended };
+        if (waits) Suspension.AwaitApproval(c, network, id);
+        else if (Removals.NoteAdmission(c.State, network, id, pair)) Suspension.Set(c, network, id, isSuspended: true);
     }
 }

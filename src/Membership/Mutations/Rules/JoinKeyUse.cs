@@ -29,7 +29,7 @@ internal static class JoinKeyUse
         var kept = KeptExpiries.LimitOf(c.State, name.Network, id);
         var keepsExpiry = kept.End < end;
         if (keepsExpiry) (end, setter) = kept;
-        Admission.Admit(c, network, id, node, keyId: name.Id);
+        Admission.Admit(c, network, id, node, keyId: name.Id, requiresApproval: key.RequiresApproval);
 
         var member = c.State.GetMember(name.Network, id);
         c.State.PutMember(name.Network, id, member with { Tags = key.Tags, TagsSetter = new(SetterKind.JoinKey), ExpirySetter = setter });

@@ -18,9 +18,18 @@ internal static class Removals
     /// <summary>Records the departure of a member. The member must still be in the state.</summary>
     public static void NoteDeparture(MutationContext c, NetworkId network, NodeId id, in Member member, Ending ending)
     {
+        var onlyWaits = c.State.Tables.OnlyAwaitsApproval(network, id);
+        if (onlyWaits && !IsByAnotherCaller(c, id, ending))
+        {
+            // The machine has had no access, so it may ask again. The terms of its keys end with this membership.
+            UsedKeys.TakeOver(c.State, id, UsedKeys.In(c.State.GetNode(id), network));
+            return;
+        }
+
+        if (member.AwaitsApproval) NoteDecision(c.State, network, id);
         var node = c.State.GetNode(id);
         var keys = UsedKeys.In(node, network);
-        if (c.State.Tables.IsSuspended(network, id))
+        if (!onlyWaits && c.State.Tables.IsSuspended(network, id))
         {
             // The suspension follows the key pair, so that no departure ends it.
             c.State.StoreRemoval(new(network, node.PublicKey), new(RemovalCause.Suspended, id, c.Now, c.Revision, keys));
@@ -71,7 +80,10 @@ internal static class Removals
             }
             else if (!removal.IsByCaller)
             {
-                removal = removal with { NodeEnd = c.State.EndOfNode(id).Fixed };
+                // A node that has only waited for approval must not erase the expiry of the pair's former node.
+                var isOfFormerNode = removal.Node != id && c.StateVersion >= StateVersions.Approval;
+                var formerEnd = isOfFormerNode ? removal.NodeEnd : ExpiryTables.Never;
+                removal = removal with { NodeEnd = Math.Min(formerEnd, c.State.EndOfNode(id).Fixed) };
                 removal = removal with { Cause = CauseByDates(removal) };
             }
 
@@ -97,6 +109,14 @@ internal static class Removals
         if (state.TakeRemoval(new(network, pair)) is not { } removal) return false;
         UsedKeys.TakeOver(state, id, removal.Keys);
         return removal.Cause == RemovalCause.Suspended;
+    }
+
+    /// <summary>Ends the record that a member has kept while it waited for approval. The key that admitted it stays its most recent one.</summary>
+    public static void NoteDecision(Draft state, NetworkId network, NodeId id)
+    {
+        var node = state.GetNode(id);
+        NoteAdmission(state, network, id, node.PublicKey);
+        if (UsedKeys.LastEnrolling(node, network) is { } last) UsedKeys.Note(state, id, last.Name, enrols: true, last.IsApplied);
     }
 
     /// <summary>Lifts a removal. Returns false when there is none.</summary>

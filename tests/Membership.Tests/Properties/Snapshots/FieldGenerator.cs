@@ -34,14 +34,15 @@ internal sealed class FieldGenerator(Func<string, ulong> choose)
         Member { Role: Role.None } member => member with { Role = Role.Member },
         PreAssignment { Role: Role.None } assignment => assignment with { Role = Role.Member },
         ActorKind.System => ActorKind.Key,
+        JoinKeyRow { RequiresApproval: true } key => key with { Enrols = true, TokenSetter = default },
         JoinKeyRow { Enrols: true } key => key with { TokenSetter = default },
         JoinKeyRow key => key with { NodeLifetimeS = 0 },
         ValueDeclaration { Writers: > ValueAccess.Holder } declaration => declaration with { Writers = ValueAccess.Holder },
         TagPair pair => new TagPair(pair.First, pair.Second),
         PeerRules rules => new PeerRules(rules.Pairs),
 
-        // A place has 48 bits. The factor turns 1 into member 1 of network 1.
-        ValueKey key => key with { Place = unchecked(key.Place * 0x1_0000_0001) % (1UL << 48) },
+        // A place has 48 bits. The factor turns 1 into member 1 of network 1. The highest node ids are placeholders, which no state holds.
+        ValueKey key => key with { Place = unchecked(key.Place * 0x1_0000_0001) & 0xFFFF_7FFF_FFFF },
 
         // Storing these values deletes the record.
         ValueDeclaration { IsDefault: true } declaration => declaration with { Quiet = true },
