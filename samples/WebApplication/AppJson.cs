@@ -15,7 +15,6 @@ namespace SmallRegistry;
 [JsonSerializable(typeof(NewTeam))]
 [JsonSerializable(typeof(CreatedTeam))]
 [JsonSerializable(typeof(Tunnel))]
-[JsonSerializable(typeof(EnrolledMachine))]
 [JsonSerializable(typeof(List<ListedMember>))]
 [JsonSerializable(typeof(Failure))]
 [JsonSerializable(typeof(Outcome))]

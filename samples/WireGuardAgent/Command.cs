@@ -14,4 +14,12 @@ internal static class Command
         process.WaitForExit();
         return process.ExitCode == 0 ? output.Trim() : throw new InvalidOperationException($"{program} {arguments[0]} has failed.");
     }
+
+    /// <summary>Stores the output of a command in a private file, unless the file exists, and returns its path. A power cut leaves all or nothing.</summary>
+    public static string CreateOnce(string path, params string[] command)
+    {
+        const string Script = """umask 077; folder=$(dirname "$0"); mkdir -p "$folder"; "$@" >"$0.tmp"; sync "$0.tmp"; mv "$0.tmp" "$0"; sync "$folder" .""";
+        if (!File.Exists(path)) Run("sh", ["-ec", Script, path, .. command]);
+        return path;
+    }
 }

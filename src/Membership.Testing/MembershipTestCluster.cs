@@ -159,7 +159,10 @@ public sealed class MembershipTestCluster : IAsyncDisposable
     /// Moves <see cref="Time"/> ahead at once, and commits an entry with the new time. Invites, join keys, memberships and nodes then have
     /// expired if their expiry has passed. Timers do not fire earlier. The outcomes that are kept for retries age by at most 10 s.
     /// </summary>
-    /// <remarks>An <see cref="Enrolment"/> that this process creates without a time counts as created at <see cref="Time"/>.</remarks>
+    /// <remarks>
+    /// A <see cref="MachineClient"/> of this process whose peers are current keeps its lease, at the cost of one more entry per lifetime. Dispose it first to
+    /// let the lease lapse. An <see cref="Enrolment"/> that this process creates without a time counts as created at <see cref="Time"/>.
+    /// </remarks>
     /// <param name="time">The time that passes.</param>
     /// <exception cref="InvalidOperationException">The cluster has no majority.</exception>
     public Task AdvanceAsync(TimeSpan time)
@@ -168,8 +171,9 @@ public sealed class MembershipTestCluster : IAsyncDisposable
         ArgumentOutOfRangeException.ThrowIfGreaterThan(time, AdvanceMax - _time.Skipped);
         return Topology.ChangeAsync(async () =>
         {
-            var lane = (await Topology.LeaderAsync().ConfigureAwait(false)).OpenLane();
-            _time.Advance(time);
+            var leader = await Topology.LeaderAsync().ConfigureAwait(false);
+            await ConnectedLeases.AdvanceAsync(leader, _time.Advance, time).ConfigureAwait(false);
+            var lane = leader.OpenLane();
 
             // The state machine rejects a request of 1970. So its entry carries the time, and leaves no record, session or event.
             var outcome = await lane.ProposeAsync(new Proposal(new(1, 1), default, Actor.Admin(), new DeleteNetwork(new(1))) { IssuedAt = 1 }).ConfigureAwait(false);

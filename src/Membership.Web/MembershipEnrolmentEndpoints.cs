@@ -38,12 +38,7 @@ public static class MembershipEnrolmentEndpoints
         ArgumentNullException.ThrowIfNull(endpoints);
         ArgumentNullException.ThrowIfNull(pattern);
         ArgumentNullException.ThrowIfNull(answer);
-        RequiredServices.Require<RegistryHandlers>(endpoints, "AddMembership");
-        RequestDelegate serve = new EnrolmentEndpoint(endpoints.ServiceProvider, answer).AnswerAsync;
-        var route = endpoints.MapPost(pattern, serve);
-        route.Add(RouteDescriptions.DescribeEnrolment);
-        FallbackExemption.AddTo(route, endpoints.ServiceProvider);
-        return route;
+        return MapEnrolment(endpoints, pattern, answer, warnsOfFallback: true);
     }
 
     /// <summary>Responds to a node's signed <c>POST</c> with 204. Checking the signature renews the lease. The host needs <c>AddNodeSignatures</c>.</summary>
@@ -54,10 +49,24 @@ public static class MembershipEnrolmentEndpoints
     {
         ArgumentNullException.ThrowIfNull(endpoints);
         ArgumentNullException.ThrowIfNull(pattern);
-        RequestDelegate confirm = TypedResults.NoContent().ExecuteAsync;
+        return MapRenewal(endpoints, pattern, TypedResults.NoContent().ExecuteAsync);
+    }
+
+    internal static IEndpointConventionBuilder MapEnrolment(
+        IEndpointRouteBuilder endpoints, string pattern, Func<EnrolmentContext, Task<IResult>> answer, bool warnsOfFallback)
+    {
+        RequiredServices.Require<RegistryHandlers>(endpoints, "AddMembership");
+        RequestDelegate serve = new EnrolmentEndpoint(endpoints.ServiceProvider, answer).AnswerAsync;
+        var route = endpoints.MapPost(pattern, serve);
+        route.Add(RouteDescriptions.DescribeEnrolment);
+        FallbackExemption.AddTo(route, endpoints.ServiceProvider, warnsOfFallback);
+        return route;
+    }
+
+    internal static IEndpointConventionBuilder MapRenewal(IEndpointRouteBuilder endpoints, string pattern, RequestDelegate confirm)
+    {
         var route = endpoints.MapPost(pattern, confirm);
-        route.Add(RouteDescriptions.DescribeRenewal);
-        return route.WithMetadata(RoutePolicy.AdmitsSuspended)
-            .RequireAuthorization(policy => policy.AddAuthenticationSchemes(NodeSignatureOptions.Scheme).RequireAuthenticatedUser());
+        route.Add(builder => RouteDescriptions.DescribeSigned(builder, "Renews the lease of a node."));
+        return route.WithMetadata(RoutePolicy.AdmitsSuspended).RequireNodeSignature();
     }
 }

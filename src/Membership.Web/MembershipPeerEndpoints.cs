@@ -18,12 +18,13 @@ public static class MembershipPeerEndpoints
 {
     /// <summary>
     /// Responds to the signed GET request of a node with its peers, and then with their changes, as server-sent events. Each event is a page of
-    /// <c>watch_peers</c> with the host's JSON for each peer. A node resumes with the header <c>Last-Event-ID</c>. The limits are those of the registry's own
-    /// endpoint. The host needs <c>AddNodeSignatures</c>.
+    /// <c>watch_peers</c> with the host's JSON for each peer, and tells the node about its own networks. A node resumes with the header
+    /// <c>Last-Event-ID</c>. The limits are those of the registry's own endpoint. The host needs <c>AddNodeSignatures</c>.
     /// </summary>
     /// <remarks>
-    /// The stream closes when a <see cref="MemberRequirement"/> of the route no longer holds, also by a suspension. Without such a requirement, a suspended
-    /// node keeps its stream with an empty list. A node that resumes a stream after a change of the function's results gets a new list.
+    /// The stream closes when the node has no selected network left, or a <see cref="MemberRequirement"/> of the route no longer holds, also by a
+    /// suspension. Without such a requirement, a suspended node keeps its stream with an empty list. A node that resumes a stream after a change of the
+    /// function's results gets a new list.
     /// </remarks>
     /// <param name="endpoints">The application, or a group of its routes.</param>
     /// <param name="pattern">The route. Its parameter <c>network</c> selects one network. Without it, the node gets the peers of all its networks.</param>
@@ -60,7 +61,7 @@ public static class MembershipPeerEndpoints
         string version) => Map(endpoints, pattern, values, render, renderSelf: null, version);
 
     /// <summary>Adds the same route, whose pages also have the node itself in the field <c>self</c>. So a machine learns of a new address.</summary>
-    /// <remarks>The first page of a stream has the field, and so has each page that begins a new list. A change of the node's own values begins one.</remarks>
+    /// <remarks>The first page of a stream has the field, and so has each page that begins a new list or follows a change of the node.</remarks>
     /// <param name="endpoints">The application, or a group of its routes.</param>
     /// <param name="pattern">The route.</param>
     /// <param name="values">Up to 16 names of values that the two functions need.</param>
@@ -90,13 +91,17 @@ public static class MembershipPeerEndpoints
         ArgumentNullException.ThrowIfNull(values);
         ArgumentNullException.ThrowIfNull(render);
         ArgumentNullException.ThrowIfNull(version);
+        return Map(endpoints, pattern, new([.. values], render, renderSelf, version));
+    }
+
+    internal static IEndpointConventionBuilder Map(IEndpointRouteBuilder endpoints, string pattern, PeerRoute route)
+    {
         RequiredServices.Require<RegistryHandlers>(endpoints, "AddMembershipRegistry");
-        var (commands, route) = (new CommandEndpoint(endpoints.ServiceProvider), new PeerRoute([.. values], render, renderSelf, version));
+        var commands = new CommandEndpoint(endpoints.ServiceProvider);
         RequestDelegate follow = context => commands.FollowPeersAsync(context, route);
         var mapped = endpoints.MapGet(pattern, follow);
         mapped.Add(RouteDescriptions.DescribePeers);
-        return mapped.WithMetadata(new NoBody(), PeerRequests.Route, RoutePolicy.AdmitsSuspended)
-            .RequireAuthorization(policy => policy.AddAuthenticationSchemes(NodeSignatureOptions.Scheme).RequireAuthenticatedUser());
+        return mapped.WithMetadata(new NoBody(), PeerRequests.Route, RoutePolicy.AdmitsSuspended).RequireNodeSignature();
     }
 
     private sealed class NoBody : IRequestSizeLimitMetadata

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Tests how the WireGuard agent handles existing addresses and routes. The agent applies its saved mesh at startup, so the test needs no service.
+# The mesh is a file of release 1.1.0, which the agent imports.
 # Usage: tests/Scripts/agent-addresses.sh AGENT. Where the test cannot run, it prints the reason and exits with 77.
 set -eu -o pipefail
 
@@ -34,6 +35,7 @@ scenario() {
 apply() {
   local end=$((SECONDS + 60)) address='"fd6d:656d:6272:1::0:2/96"'
   printf '{"Me":{"Node":2,"Network":1,"Address":%s},"Cursor":"c","Peers":{"3":"%s"},"Addresses":[%s]}' "$address" "$peer" "$address${1:+,\"$1\"}" >wg0.mesh
+  rm -rf wg0.node
   : >agent.log
   JOIN_KEY=unused no_proxy=127.0.0.1 "$program" http://127.0.0.1:9 test wg0 127.0.0.1:51820 >>agent.log 2>&1 &
   until grep -qF 127.0.0.1:9 agent.log; do

@@ -35,12 +35,12 @@ public sealed class NodeSigningHandler : DelegatingHandler
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(request);
-        await SignAsync(request, cancellationToken).ConfigureAwait(false);
+        await SignAsync(request, _key, cancellationToken).ConfigureAwait(false);
         return await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Adds the signature, without sending the request.</summary>
-    internal async Task SignAsync(HttpRequestMessage request, CancellationToken cancel)
+    /// <summary>Adds the signature of a key, without sending the request.</summary>
+    internal async Task SignAsync(HttpRequestMessage request, NodeKey key, CancellationToken cancel)
     {
         if (request.Content is { } content)
         {
@@ -49,7 +49,7 @@ public sealed class NodeSigningHandler : DelegatingHandler
         }
 
         if (Certificate is not null) Set(request, SignatureBase.CertificateHeader, Certificate());
-        Sign(request);
+        Sign(request, key);
     }
 
     /// <summary>Rejects a synchronous request, which would otherwise leave without a signature.</summary>
@@ -57,7 +57,7 @@ public sealed class NodeSigningHandler : DelegatingHandler
     protected override HttpResponseMessage Send(HttpRequestMessage request, CancellationToken cancellationToken) =>
         throw new NotSupportedException($"{nameof(NodeSigningHandler)} signs only asynchronous requests. Call SendAsync.");
 
-    private void Sign(HttpRequestMessage request)
+    private void Sign(HttpRequestMessage request, NodeKey key)
     {
         var uri = request.RequestUri is { IsAbsoluteUri: true } absolute ? absolute : throw new InvalidOperationException("The request needs an absolute address.");
         var host = request.Headers.Host ?? FormattableString.Invariant($"{(uri.HostNameType == UriHostNameType.Dns ? uri.IdnHost : uri.Host)}:{uri.Port}");
@@ -75,9 +75,10 @@ public sealed class NodeSigningHandler : DelegatingHandler
         // The nonce distinguishes equal requests of the same second.
         var (names, nonce) = (string.Join(' ', components.Select(static part => $"\"{part.Name}\"")), RandomNumberGenerator.GetHexString(32, lowercase: true));
         var parameters = string.Create(
-            CultureInfo.InvariantCulture, $"({names});created={Time.GetUtcNow().ToUnixTimeSeconds()};nonce=\"{nonce}\";keyid=\"{_key.PublicKey}\";alg=\"ed25519\"");
+            CultureInfo.InvariantCulture,
+            $"({names});created={Time.GetUtcNow().ToUnixTimeSeconds()};nonce=\"{nonce}\";keyid=\"{key.PublicKey}\";alg=\"ed25519\"");
         Set(request, SignatureBase.InputHeader, $"{Label}={parameters}");
-        Set(request, SignatureBase.SignatureHeader, $"{Label}=:{Convert.ToBase64String(_key.Sign(SignatureBase.Of(components, parameters)))}:");
+        Set(request, SignatureBase.SignatureHeader, $"{Label}=:{Convert.ToBase64String(key.Sign(SignatureBase.Of(components, parameters)))}:");
     }
 
     // A retry passes the same message again.

@@ -15,11 +15,12 @@ internal sealed class HostHandler : DelegatingHandler
 
     private readonly HostPath[] _hosts;
     private readonly CorrectedClock _clock;
+    private readonly MachineKeys _keys;
     private readonly NodeSigningHandler _signer;
     private readonly bool _ownsInner;
     private HostPath _current;
 
-    public HostHandler(NodeKey key, MachineClientOptions options)
+    public HostHandler(MachineKeys keys, MachineClientOptions options)
     {
         Uri[] urls = [.. options.Hosts.Select(host => new Uri(TextOf(host).TrimEnd('/') + '/')).Distinct()];
         BaseAddress = urls[0];
@@ -28,7 +29,8 @@ internal sealed class HostHandler : DelegatingHandler
         _hosts = [.. urls.Shuffle().Select(url => new HostPath(url, options))];
         _current = Home;
         _clock = new(options.TimeProvider);
-        _signer = new(key) { Time = _clock };
+        _keys = keys;
+        _signer = new(keys.Current) { Time = _clock };
         _ownsInner = options.Handler is null;
 
         // A load balancer's cookie would lead each new connection back to the host that has failed.
@@ -55,10 +57,10 @@ internal sealed class HostHandler : DelegatingHandler
     public void ReturnHome() => Volatile.Write(ref _current, Home);
 
     /// <summary>Sends a request to a host, and corrects the clock if the host rejects its time.</summary>
-    public async Task<HttpResponseMessage> SendToHostAsync(HostPath host, HttpRequestMessage request, bool isSigned, CancellationToken cancel)
+    public async Task<HttpResponseMessage> SendToHostAsync(HostPath host, HttpRequestMessage request, NodeKey? signer, CancellationToken cancel)
     {
         if (request.Headers.UserAgent.Count == 0) request.Headers.UserAgent.Add(Product);
-        if (isSigned) await _signer.SignAsync(request, cancel).ConfigureAwait(false);
+        if (signer is not null) await _signer.SignAsync(request, signer, cancel).ConfigureAwait(false);
         await host.DirectAsync(request, cancel).ConfigureAwait(false);
         var response = await base.SendAsync(request, cancel).ConfigureAwait(false);
         if (response is not { StatusCode: HttpStatusCode.Unauthorized, Headers.Date: { } date }) return response;
@@ -78,14 +80,32 @@ internal sealed class HostHandler : DelegatingHandler
     /// <summary>Returns the rejection in a response, whose body stays readable. A proxy's response has none.</summary>
     public static async Task<Rejection?> ReadRejectionAsync(HttpResponseMessage response, CancellationToken cancel) =>
         response.Content.Headers.ContentType?.MediaType is "application/json" or "application/problem+json"
-            ? HostJson.FindRejection(await ReadJsonAsync(response, cancel).ConfigureAwait(false))
+            ? FindRejection(await ReadJsonAsync(response, cancel).ConfigureAwait(false))
             : null;
 
+    /// <summary>Returns the rejection in problem details or in a stream's last event; null without a code.</summary>
+    public static Rejection? FindRejection(JsonElement json)
+    {
+        if (json.ValueKind is not JsonValueKind.Object || FindText("code") is not { } name) return null;
+        return new(CodeText.TryParse(name, out var code) ? code : null, name, FindText("field")) { Detail = FindText("detail") };
+
+        string? FindText(string field) => json.TryGetProperty(field, out var text) && text.ValueKind is JsonValueKind.String ? text.GetString() : null;
+    }
+
+    /// <summary>Reads a body. One that is not JSON becomes a JSON string.</summary>
     /// <exception cref="HttpRequestException">The body exceeds <see cref="ResponseBytesMax"/>.</exception>
     public static async Task<JsonElement> ReadJsonAsync(HttpResponseMessage response, CancellationToken cancel)
     {
         await response.Content.LoadIntoBufferAsync(ResponseBytesMax, cancel).ConfigureAwait(false);
-        return HostJson.Parse(await response.Content.ReadAsStringAsync(cancel).ConfigureAwait(false));
+        var body = await response.Content.ReadAsStringAsync(cancel).ConfigureAwait(false);
+        try
+        {
+            return JsonElement.Parse(body);
+        }
+        catch (JsonException)
+        {
+            return JsonSerializer.SerializeToElement(body, MachineJson.Default.String);
+        }
     }
 
     /// <summary>Sends a request of the application. It is not retried, but the next one goes to another host if this one cannot serve.</summary>
@@ -94,7 +114,7 @@ internal sealed class HostHandler : DelegatingHandler
         var target = request.RequestUri!.AbsoluteUri;
         if (!target.StartsWith(BaseAddress.AbsoluteUri, StringComparison.Ordinal))
         {
-            await _signer.SignAsync(request, cancellationToken).ConfigureAwait(false);
+            await _signer.SignAsync(request, _keys.Current, cancellationToken).ConfigureAwait(false);
             return await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
         }
 
@@ -102,7 +122,7 @@ internal sealed class HostHandler : DelegatingHandler
         request.RequestUri = new(host.Url.AbsoluteUri + target[BaseAddress.AbsoluteUri.Length..]);
         try
         {
-            var response = await SendToHostAsync(host, request, isSigned: true, cancellationToken).ConfigureAwait(false);
+            var response = await SendToHostAsync(host, request, _keys.Current, cancellationToken).ConfigureAwait(false);
             if (response.StatusCode is HttpStatusCode.BadGateway or HttpStatusCode.ServiceUnavailable or HttpStatusCode.GatewayTimeout) Leave(host);
             return response;
         }

@@ -10,6 +10,8 @@ internal sealed class HostPath(Uri url, MachineClientOptions options)
     // .NET closes an unused connection after a minute.
     private static readonly TimeSpan AvoidedFor = TimeSpan.FromMinutes(2);
 
+    private const int OverloadsMax = 3;
+
     // The rest of a request's timeout must suffice to reach the host by its name.
     private static readonly TimeSpan LookUpMax = TimeSpan.FromSeconds(5);
     private static readonly HttpRequestOptionsKey<int> Choice = new("Membership.AddressChoice");
@@ -19,12 +21,16 @@ internal sealed class HostPath(Uri url, MachineClientOptions options)
     private long? _distrustedAt;
     private bool _needsAddress;
     private int _choices;
+    private int _overloads;
 
     // Null lets the handler resolve the name.
     private IPAddress? _address;
 
     /// <summary>The base URL, which ends with a slash.</summary>
     public Uri Url => url;
+
+    /// <summary>Counts a rejection for overload, and returns false for each third. In a storm, moving on only costs another busy host a handshake.</summary>
+    public bool ToleratesOverload() => Interlocked.Increment(ref _overloads) % OverloadsMax != 0;
 
     /// <summary>Records the failure of one of the client's own requests.</summary>
     public void Failed(HttpRequestMessage request, Exception failure)

@@ -14,8 +14,8 @@ public sealed class MachineClientOptions
     /// <summary>Allows plain HTTP to other machines, where anyone on the network can read the join key. The host needs <c>InsecurePlaintext</c>.</summary>
     public bool AllowPlaintextTokens { get; set; }
 
-    /// <summary>A join key that allows enrolment.</summary>
-    public required string JoinKey { get; set; }
+    /// <summary>A join key that allows enrolment; null or empty for a machine that is already a member, or that your host admits in another way.</summary>
+    public string? JoinKey { get; set; }
 
     /// <summary>The expected cluster id, or null. If it is missing or outdated, the first enrolment is rejected, and the client adopts the host's id.</summary>
     public string? Cluster { get; set; }
@@ -24,17 +24,19 @@ public sealed class MachineClientOptions
     public string EnrolmentRoute { get; set; } = "enrol";
 
     /// <summary>The route of <c>MapMembershipPeers</c>. Defaults to <c>peers</c>. Routes may contain <c>{network}</c> and <c>{node}</c>.</summary>
-    /// <remarks>Their values come from the enrolment response, which must then have the properties <c>network</c> and <c>node</c>.</remarks>
+    /// <remarks>These stand for the ids of the latest enrolment, so a machine that has never had a join key needs a route without them.</remarks>
     public string PeersRoute { get; set; } = "peers";
 
     /// <summary>The route of <c>MapMembershipRenewal</c>, or any other that accepts a signed POST without a body. Defaults to <c>me/renewal</c>.</summary>
     public string RenewalRoute { get; set; } = "me/renewal";
 
-    /// <summary>Returns the node id in the host's JSON for a peer. By default, it reads the property <c>node</c>.</summary>
+    /// <summary>Returns the node id in the host's JSON for a peer. By default, it reads the number in the property <c>node</c>.</summary>
     public Func<JsonElement, NodeId> IdOfPeer { get; set; } = static peer =>
-        HostJson.FindId(peer, "node") is { } id ? new(id) : throw new JsonException("A peer has no property 'node'. Add it on the host, or set IdOfPeer.");
+        peer.ValueKind is JsonValueKind.Object && peer.TryGetProperty("node"u8, out var id) && id.ValueKind is JsonValueKind.Number
+            ? new(id.GetUInt32())
+            : throw new JsonException("A peer has no number in the property 'node'. Add it on the host, or set IdOfPeer.");
 
-    /// <summary>The state that the application saved in an earlier run with the same key, or null.</summary>
+    /// <summary>The state that the application saved in an earlier run with the same key, or null. A state in the client's folder takes precedence.</summary>
     public MachineState? SavedState { get; set; }
 
     /// <summary>The longest time between two renewals, from one second to one day. Defaults to five minutes.</summary>
@@ -57,7 +59,12 @@ public sealed class MachineClientOptions
     internal Func<string, CancellationToken, Task<IPAddress[]>> LookUp { get; set; } = Dns.GetHostAddressesAsync;
 
     /// <summary>Returns a copy that the caller cannot change.</summary>
-    internal MachineClientOptions Copy() => (MachineClientOptions)MemberwiseClone();
+    internal MachineClientOptions Copy()
+    {
+        var copy = (MachineClientOptions)MemberwiseClone();
+        copy.JoinKey = string.IsNullOrWhiteSpace(JoinKey) ? null : JoinKey.Trim();
+        return copy;
+    }
 
     /// <exception cref="ArgumentException">An option is invalid.</exception>
     internal void Validate()
@@ -70,7 +77,6 @@ public sealed class MachineClientOptions
                 $"{HostHandler.TextOf(exposed)} would receive the join key without TLS. Use https://, or set AllowPlaintextTokens on a trusted network.");
         }
 
-        ArgumentException.ThrowIfNullOrWhiteSpace(JoinKey);
         ArgumentNullException.ThrowIfNull(EnrolmentRoute);
         ArgumentNullException.ThrowIfNull(PeersRoute);
         ArgumentNullException.ThrowIfNull(RenewalRoute);

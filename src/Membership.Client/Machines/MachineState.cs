@@ -1,24 +1,33 @@
 using System.Collections.Immutable;
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
 namespace Membership.Client;
 
 /// <summary>What a machine knows about itself and its peers. Save it with <see cref="ToJson"/>. It is immutable, and contains no key.</summary>
-/// <remarks>Two states are equal when their JSON is.</remarks>
+/// <remarks>Two states are equal when their saved parts are.</remarks>
 public sealed record MachineState
 {
+    /// <summary>The stage of the machine's life. It is not saved, but follows from <see cref="Networks"/> at the next start.</summary>
+    [JsonIgnore]
+    public MachineStatus Status { get; internal init; }
+
     /// <summary>The host's response to the latest enrolment; null before the first. A response that is not JSON becomes a JSON string.</summary>
+    /// <remarks>It is not updated, so read the machine's address and status from <see cref="Networks"/> or <see cref="Self"/>.</remarks>
     public JsonElement? Enrolment { get; init; }
 
-    /// <summary>The machine's node, if the enrolment response is a node id or has the property <c>node</c>. Otherwise null.</summary>
+    /// <summary>The machine's latest node; null until a host has named one, and after a logout.</summary>
+    public NodeId? Node { get; init; }
+
+    /// <summary>The machine's own networks, in the order of their ids. It is empty until the first peer list, and after the machine has lost them.</summary>
     [JsonIgnore]
-    public NodeId? Node => HostJson.FindId(Enrolment, "node") is { } id ? new(id) : null;
+    public ImmutableArray<MachineNetwork> Networks { get; private init; } = [];
 
     /// <summary>The host's JSON for each peer. It is the same object until the peers change.</summary>
     public ImmutableSortedDictionary<NodeId, JsonElement> Peers { get; init => field = value ?? field; } = ImmutableSortedDictionary<NodeId, JsonElement>.Empty;
 
-    /// <summary>The host's JSON for the machine itself, if the route has a <c>renderSelf</c> function. Otherwise null.</summary>
+    /// <summary>The host's JSON for the machine itself, with its own values; null without access, or if the route has no <c>renderSelf</c>.</summary>
     public JsonElement? Self { get; init; }
 
     /// <summary>The position from which the stream continues these peers; null without a list.</summary>
@@ -36,6 +45,23 @@ public sealed record MachineState
     [JsonIgnore]
     public Exception? Failure { get; internal init; }
 
+    /// <summary>The network of the latest enrolment.</summary>
+    [JsonInclude]
+    internal NetworkId? EnrolledIn { get; init; }
+
+    /// <summary>The stream's field <c>machine</c>, from which <see cref="Networks"/> is read.</summary>
+    [JsonInclude]
+    internal JsonElement? Machine
+    {
+        get;
+        init
+        {
+            if (AreSame(field, value)) return;
+            field = value;
+            Networks = value is { } json ? ReadNetworks(json) : [];
+        }
+    }
+
     /// <summary>Reads the result of <see cref="ToJson"/>.</summary>
     /// <exception cref="JsonException">The text is damaged.</exception>
     public static MachineState FromJson(string json) =>
@@ -45,14 +71,48 @@ public sealed record MachineState
     public string ToJson() => JsonSerializer.Serialize(this, MachineJson.Default.MachineState);
 
     /// <inheritdoc/>
-    public bool Equals(MachineState? other) => ReferenceEquals(this, other) || other?.ToJson() == ToJson();
+    public bool Equals(MachineState? other) => other is not null && Cursor == other.Cursor && HasOwnRecordOf(other) && HasPeersOf(other);
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Cursor, Peers.Count);
+
+    /// <summary>Compares the bytes, which the client never changes.</summary>
+    internal static bool AreSame(JsonElement? one, JsonElement? other) => one is { } first && other is { } second
+        ? JsonMarshal.GetRawUtf8Value(first).SequenceEqual(JsonMarshal.GetRawUtf8Value(second))
+        : one.HasValue == other.HasValue;
+
+    /// <summary>Returns true when all saved parts other than the peers and the cursor are equal.</summary>
+    internal bool HasOwnRecordOf(MachineState other) => (Node, EnrolledIn) == (other.Node, other.EnrolledIn)
+        && AreSame(Machine, other.Machine) && AreSame(Self, other.Self) && AreSame(Enrolment, other.Enrolment);
+
+    private static ImmutableArray<MachineNetwork> ReadNetworks(JsonElement machine)
+    {
+        try
+        {
+            return [.. machine.GetProperty("networks"u8).EnumerateArray().Select(static network => new MachineNetwork(network))];
+        }
+        catch (Exception e) when (e is KeyNotFoundException or InvalidOperationException or FormatException or ArgumentException)
+        {
+            throw new JsonException("The machine's own record is damaged.", e);
+        }
+    }
+
+    private bool HasPeersOf(MachineState other) => Peers == other.Peers || (Peers.Count == other.Peers.Count
+        && Peers.Zip(other.Peers).All(static pair => pair.First.Key == pair.Second.Key && AreSame(pair.First.Value, pair.Second.Value)));
 }
 
-[JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, Converters = [typeof(VerbatimJson)])]
 [JsonSerializable(typeof(MachineState))]
+[JsonSerializable(typeof(SavedChange))]
 [JsonSerializable(typeof(Enrolment))]
 [JsonSerializable(typeof(string))]
 internal sealed partial class MachineJson : JsonSerializerContext;
+
+/// <summary>Writes a host's JSON byte for byte, so that a saved state equals the original.</summary>
+internal sealed class VerbatimJson : JsonConverter<JsonElement>
+{
+    public override JsonElement Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => JsonElement.ParseValue(ref reader);
+
+    public override void Write(Utf8JsonWriter writer, JsonElement value, JsonSerializerOptions options) =>
+        writer.WriteRawValue(JsonMarshal.GetRawUtf8Value(value), skipInputValidation: true);
+}

@@ -12,6 +12,7 @@ namespace Membership.Protocol.Commands;
 /// <summary>The commands for the peers of a node.</summary>
 internal static class PeerCommands
 {
+    private static readonly NamedField Machine = new("machine", "On a host's route: the node's own networks.");
     private static readonly Field<NodeId> AfterNode = Field.After.As(FieldTypes.AnyNode);
     private static readonly Field<ImmutableArray<string>> PairTexts = Field.Pairs.As(new ListType<string>(FieldTypes.Text, FieldTypes.ItemsKeptMax));
 
@@ -64,8 +65,9 @@ internal static class PeerCommands
                 page.Take(Field.Cursor, p => p.Cursor.ToString()));
             a.IfTrue(Field.More, x => x.Value.IsFollowed);
 
-            // Only a host's route sends this field, so the command's schema omits it.
+            // Only a host's route sends these fields, so the command's schema omits them.
             if (a.Message.IsWriting) page.Maybe(Field.LifetimeS, p => p.LifetimeS);
+            if (a.Message.IsWriting) a.Message.TrySendJson(Machine, page.Sent(p => p.Machine));
             return update with { IsPartial = isPartial, Self = self };
         },
         CommandOrder.Waiting)
@@ -119,6 +121,12 @@ internal sealed record PeerRendering(Func<Peer, byte[]> Render, string Version)
 {
     /// <summary>Returns the stream's own node in the same way; null when the streams do not include it.</summary>
     public Func<Peer, byte[]>? RenderSelf { get; init; }
+
+    /// <summary>Returns a node's IP address in one of its networks; null for none.</summary>
+    public Func<Peer, NetworkId, string?> AddressOf { get; init; } = static (_, _) => null;
+
+    /// <summary>The range of those addresses in CIDR notation; null for none.</summary>
+    public string? AddressRange { get; init; }
 }
 
 /// <summary>A page of a stream of peers, and whether the replica sends another one without a request.</summary>

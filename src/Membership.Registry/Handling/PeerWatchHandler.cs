@@ -51,6 +51,7 @@ internal sealed class PeerWatchHandler(
             {
                 Conditions = source.Conditions,
                 Sample = source.Rendering is { } rendering ? new(rendering.Version, item => TextOf(item, rendering)) : null,
+                Sent = source.Rendering is null ? null : StartRecord(source.Rendering),
             };
             return await StreamAsync(request, consumer, cursor, writer, token).ConfigureAwait(false);
         }
@@ -76,8 +77,9 @@ internal sealed class PeerWatchHandler(
         ? [.. consumer.Conditions.Select(static condition => condition.Network).Where(network => network != own).Distinct()]
         : [];
 
-    private static bool Selects(PeerSelection selection, Event e) =>
-        PeerStream.Follows(e) && (e is not ValueEvent value || selection.Names.Contains(value.Name));
+    private static bool Selects(Consumer consumer, Event e) => e.PeerEffect == PeerEffect.OwnRecord
+        ? consumer.Sent is not null
+        : PeerStream.Follows(e) && (e is not ValueEvent value || consumer.Watch.Selection.Includes(value.Name));
 
     private static long? Earlier(long? one, long? other) => one is null || other < one ? other : one;
 
@@ -93,7 +95,7 @@ internal sealed class PeerWatchHandler(
         var wait = TimeSpan.FromMilliseconds(send is null ? watch.WaitMs : Math.Max(watch.WaitMs, WatchHandler.FollowedWaitMinMs));
         var isDue = watch.IsFollowed || watch.WaitMs == 0;
         NodeId[]? seen = null;
-        Func<Event, bool> follows = e => Selects(watch.Selection, e) && !PeerStream.IsOutOfSight(e, watch.Selection.Node, seen);
+        Func<Event, bool> follows = e => Selects(consumer, e) && !PeerStream.IsOutOfSight(e, watch.Selection.Node, seen);
         var required = OtherRequiredNetworks(consumer);
         using var period = new StreamWait(_checks, wait, isFollowed: send is not null, time, token);
         if (!isDue) period.Restart();
@@ -119,6 +121,7 @@ internal sealed class PeerWatchHandler(
                 page = page with { Cursor = page.Cursor with { Sample = sample.Hashes } };
             }
 
+            if (read.Own is not null) page = consumer.Sent!.AddTo(page, read.Own);
             if (page.IsReset || page.Seen is not null) seen = page.Seen;
             var (next, isSent, networks, expiry) = (page.Cursor, isDue || !page.IsEmpty, read.Networks, read.NextExpiry);
             if (isSent && (!PeerCommands.WatchPeers.Write(writer, request, next.NextRevision - 1, new(new(Render(page, rendering), send is not null)))
@@ -164,13 +167,14 @@ internal sealed class PeerWatchHandler(
     private PeerPage Render(PeerPage page, PeerRendering? rendering)
     {
         if (rendering is null) return page;
-        if (page.Self is { } self) self.Text = TryRender(self.Peer, rendering.RenderSelf!);
         var hidden = page.Items.Where(item => TextOf(item, rendering).Length == 0).Select(static item => item.Peer.Node).ToArray();
         return hidden.Length == 0 ? page : page with
         {
             Items = [.. page.Items.Where(static item => item.Text!.Length > 0)], Removed = page.IsReset ? [] : [.. page.Removed.Concat(hidden).Order()],
         };
     }
+
+    private SentRecord StartRecord(PeerRendering rendering) => new(rendering, rendering.RenderSelf is { } render ? self => TryRender(self, render) : null);
 
     private byte[] TextOf(SharedPeer item, PeerRendering rendering) => item.Text ??= TryRender(item.Peer, rendering.Render);
 
@@ -209,16 +213,16 @@ internal sealed class PeerWatchHandler(
         if (view is null) return new(null, new(code));
         if (!MemberCondition.AllHold(consumer.Conditions, view.State)) return new(null, MemberCondition.Lost);
         if (view.SelectsQuietValue()) return new(null, new(Code.InvalidArgument) { Field = Field.ValueNames.Name, Detail = "a quiet value has no changes to watch" });
-        var page = _pages.Continue(view, cursor, consumer.Rendering, consumer.Sample, consumer.Send is null ? PeerView.PageBytes : FollowedListBytes);
 
-        // The sample covers only peers. So a resumed stream of a host repeats the node itself, whose rendering may have changed.
-        if (view.Selection.IncludeSelf && consumer.Sample is { IsTaken: false } && !page.IsReset && view.FindSelf() is { } self)
-            page = page with { Self = new(self) };
+        // A machine that has lost its last network must learn that, also on a route for all networks.
+        var own = consumer.Sent is null ? null : OwnRecord.Of(view);
+        if (consumer.Sent is not null && own is null) return new(null, new(Code.NotAMember));
+        var page = _pages.Continue(view, cursor, consumer.Rendering, consumer.Sample, consumer.Send is null ? PeerView.PageBytes : FollowedListBytes);
         var expiry = Earlier(view.NextExpiry(now), MemberCondition.NextExpiry(consumer.Conditions, state, now));
 
         // A machine paces its renewals by this, and so learns of a shorter lease before it lapses.
         if (consumer.Rendering is not null) page = page with { LifetimeS = state.Tables.Ends.LifetimeOf(view.Selection.Node) };
-        return new(page, null) { Networks = view.Networks, NextExpiry = expiry };
+        return new(page, null) { Networks = view.Networks, NextExpiry = expiry, Own = own };
     }
 
     private sealed record Consumer(WatchPeers Watch, Identity Identity, PeerRendering? Rendering, Func<ReadOnlyMemory<byte>, ValueTask>? Send)
@@ -226,6 +230,8 @@ internal sealed class PeerWatchHandler(
         public required IReadOnlyList<MemberCondition> Conditions { get; init; }
 
         public PeerSample? Sample { get; init; }
+
+        public SentRecord? Sent { get; init; }
     }
 
     private sealed record Reading(PeerPage? Page, ErrorAnswer? Error)
@@ -233,5 +239,7 @@ internal sealed class PeerWatchHandler(
         public ImmutableArray<NetworkId> Networks { get; init; }
 
         public long? NextExpiry { get; init; }
+
+        public OwnRecord? Own { get; init; }
     }
 }

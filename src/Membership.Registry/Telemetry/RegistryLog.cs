@@ -80,4 +80,14 @@ internal static partial class RegistryLog
     [OperatorAction("This is expected while a large fleet starts. If it continues, give the replicas more CPU. Duplicates are logged once a minute.")]
     [LoggerMessage(313, LogLevel.Warning, "The replica is overloaded, and rejects some {Requests}.")]
     public static partial void SheddingLoad(this ILogger logger, string requests);
+
+    /// <summary>An admin has set a machine's number by hand.</summary>
+    [OperatorAction("Set the value to a number in the range, or remove it so that the machine gets a new one.")]
+    [LoggerMessage(314, LogLevel.Warning,
+        "Node {Node} has no IP address in network {Network}: its value {Name} must be a number from 1 to {Last} without leading zeros.")]
+    public static partial void AddressInvalid(this ILogger logger, NodeId node, NetworkId network, string name, uint last);
+
+    /// <summary>A machine has received an IP address. The audit trail does not record which one.</summary>
+    [LoggerMessage(315, LogLevel.Information, "Allocated {Address} to node {Node} in network {Network}.")]
+    public static partial void AddressAllocated(this ILogger logger, string address, NodeId node, NetworkId network);
 }

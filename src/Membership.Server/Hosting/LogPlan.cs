@@ -34,7 +34,11 @@ internal sealed record LogPlan(LogLevel? Level, bool IsJson, IConfiguration Sect
     {
         // This program reports servers and failed starts itself, in fewer words than the framework.
         var least = Level > LogLevel.Warning ? Level.Value : LogLevel.Warning;
-        logging.AddFilter("Microsoft", least).AddFilter("Microsoft.Extensions.Hosting", LogLevel.None).AddConfiguration(Section);
+        logging.AddFilter("Microsoft", least).AddFilter("Microsoft.Extensions.Hosting", LogLevel.None);
+
+        // The framework logs each rejected signature in this category, so anyone could fill the log.
+        logging.AddFilter("Membership.Web.Authentication", Level < LogLevel.Information ? Level.Value : least);
+        logging.AddConfiguration(Section);
         if (Level is { } level) logging.AddFilter(category: null, level);
 
         // When the reader of the output stalls, lines are dropped and counted. Otherwise each request that logs would hang.

@@ -69,6 +69,7 @@ internal static class ReplicaProgram
         foreach (var collector in plan.Telemetry.Collectors.Hosts) log.LogInformation("Telemetry goes to the collector at {Collector}.", collector);
         if (plan.Commands?.Http is { } http) AnnounceCommands(new($"http://{http}"), log);
         if (plan.Commands?.Https is { } https) AnnounceCommands(new($"https://{https}"), log);
+        if (plan.Commands?.Machines is { } machines) log.LogInformation("Machines can connect under the names {Names}.", string.Join(", ", machines.Hosts));
         if (plan.Page is { } page)
         {
             var readers = page.Tokens is null ? "it requires no token" : "it requires an admin token";

@@ -20,6 +20,7 @@ internal static partial class SettingNames
 
     private const string Replicas = "replicas";
     private const string ReaderSources = "reader-sources";
+    private const string Machines = "machines";
 
     private static readonly Dictionary<string, string> ByOption = SettingTable.All
         .Where(setting => setting.Option is not null).Select(setting => (setting.Option!, setting.Name))
@@ -76,7 +77,7 @@ internal static partial class SettingNames
         {
             var parts = setting.GetChildren().ToList();
             if (parts.Count == 0) yield return (setting.Path, setting.Value);
-            else if (Find(setting.Path) is Replicas or ReaderSources) yield return (setting.Path, string.Join(',', parts.Select(TextOf)));
+            else if (Find(setting.Path) is Replicas or ReaderSources or Machines) yield return (setting.Path, string.Join(',', parts.Select(TextOf)));
             else foreach (var part in ValuesOf(setting)) yield return part;
         }
     }

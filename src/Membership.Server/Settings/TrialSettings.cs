@@ -75,6 +75,7 @@ internal static class TrialSettings
             ["admin-tokens-file"] = Path.Combine(folder, NewSecrets.TokensFile),
             ["listen-wire"] = "127.0.0.1:7001",
             ["http"] = "8081",
+            ["machines"] = "127.0.0.1,localhost,[::1]",
             ["page"] = "8080",
         };
         if (!IsOfDeployment(settings)) defaults["bootstrap"] = "true";

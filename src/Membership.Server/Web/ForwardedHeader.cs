@@ -16,6 +16,7 @@ internal static class ForwardedHeader
             // A proxy may hide its client, which must not count as this machine then.
             headers["X-Forwarded-For"] = $"{(IPEndPoint.TryParse(Find("for") ?? "", out var client) ? client.Address : IPAddress.Any)}";
             headers["X-Forwarded-Proto"] = protocol;
+            if (Find("host") is { } host) headers.TryAdd("X-Forwarded-Host", host);
         }
 
         return next(context);

@@ -15,7 +15,7 @@ internal sealed class PeerRoute
     /// <summary>The command for which a request stands.</summary>
     public const string Command = "watch_peers";
 
-    private readonly string[] _values;
+    private readonly string[]? _values;
 
     public PeerRoute(string[] values, Func<Peer, JsonNode?> render, Func<Peer, JsonNode?>? renderSelf, string version)
     {
@@ -23,6 +23,9 @@ internal sealed class PeerRoute
         Rendering = new(AsBytes(render), version) { RenderSelf = renderSelf is null ? null : AsBytes(renderSelf) };
         if (Compose(new(1), network: null).Request is null) throw new ArgumentException("A route selects at most 16 valid names of values.", nameof(values));
     }
+
+    /// <summary>Creates a route that selects all values.</summary>
+    public PeerRoute(PeerRendering rendering) => Rendering = rendering;
 
     public PeerRendering Rendering { get; }
 
@@ -32,6 +35,8 @@ internal sealed class PeerRoute
         var caller = context.User.GetActor();
         var read = Compose(caller.Node, context.GetRouteValue("network") as string);
         read.Request?.Caller = caller;
+        if (_values is null && read.Request?.Command is WatchPeers watch)
+            read.Request.Command = watch with { Selection = watch.Selection with { Names = [PeerSelection.AllValues] } };
         return read;
     }
 
@@ -44,8 +49,7 @@ internal sealed class PeerRoute
         {
             [Field.Type.Name] = Command,
             [Field.NodeId.Name] = node.Value,
-            [Field.ValueNames.Name] = new JsonArray([.. _values.Select(name => (JsonNode)name)]),
-            [Field.IncludeSelf.Name] = Rendering.RenderSelf is not null,
+            [Field.ValueNames.Name] = new JsonArray([.. (_values ?? []).Select(name => (JsonNode)name)]),
             [Field.Follow.Name] = true,
         };
         if (network is not null) request[Field.NetworkId.Name] = NetworkId.TryParse(network, out var id) ? (JsonNode)id.Value : (JsonNode)network;

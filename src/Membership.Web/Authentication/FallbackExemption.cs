@@ -15,13 +15,13 @@ namespace Membership.Web.Authentication;
 /// <remarks>The route gets a policy that admits everyone. <c>AllowAnonymous</c> would also turn off the host's other checks.</remarks>
 internal sealed class FallbackExemption(IServiceProvider services, IAuthorizationPolicyProvider policies)
 {
-    /// <summary>Exempts the route, and warns at startup unless the host has chosen its authorization.</summary>
-    public static void AddTo(IEndpointConventionBuilder route, IServiceProvider services)
+    /// <summary>Exempts the route. With <paramref name="warns"/>, it warns at startup unless the host has chosen the route's authorization.</summary>
+    public static void AddTo(IEndpointConventionBuilder route, IServiceProvider services, bool warns)
     {
         if (services.GetService<IAuthorizationPolicyProvider>() is not { } policies) return;
         var exemption = new FallbackExemption(services, policies);
         route.Finally(exemption.Apply);
-        services.GetService<IHostApplicationLifetime>()?.ApplicationStarted.Register(exemption.Warn);
+        if (warns) services.GetService<IHostApplicationLifetime>()?.ApplicationStarted.Register(exemption.Warn);
     }
 
     private static bool IsAuthorization(object item) => item is IAuthorizeData or AuthorizationPolicy or IAuthorizationRequirementData or IAllowAnonymous;

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -9,6 +10,10 @@ internal static class RoutePolicy
 {
     /// <summary>Marks the library's routes that a suspended node may still use.</summary>
     public static object AdmitsSuspended { get; } = new();
+
+    /// <summary>Admits only requests that a node has signed, whatever the host's default scheme is.</summary>
+    public static IEndpointConventionBuilder RequireNodeSignature(this IEndpointConventionBuilder route) =>
+        route.RequireAuthorization(policy => policy.AddAuthenticationSchemes(NodeSignatureOptions.Scheme).RequireAuthenticatedUser());
 
     /// <summary>Returns the route's combined policy, or else the fallback policy; null for neither.</summary>
     public static Task<AuthorizationPolicy?> FindAsync(HttpContext context)

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Options;
 
 namespace Membership.Web.OpenApi;
 
-/// <summary>Adds the enrolment, renewal and peer routes to the host's own OpenAPI document, without changing how requests are routed or read.</summary>
+/// <summary>Adds the routes for machines to the host's own OpenAPI document, without changing how requests are routed or read.</summary>
 internal static class RouteDescriptions
 {
     // API Explorer skips a plain RequestDelegate. It needs a handler's signature, and a ParameterInfo for each route parameter.
@@ -34,9 +34,9 @@ internal static class RouteDescriptions
         route.Metadata.Add(new ProducesResponseTypeMetadata(StatusCodes.Status200OK, typeof(string), ["text/event-stream"]));
     }
 
-    public static void DescribeRenewal(EndpointBuilder route)
+    public static void DescribeSigned(EndpointBuilder route, string summary)
     {
-        Describe(route, "Renews the lease of a node. The node must sign the request.");
+        Describe(route, $"{summary} The node must sign the request.");
         route.Metadata.Add(new ProducesResponseTypeMetadata(StatusCodes.Status204NoContent, typeof(void)));
     }
 

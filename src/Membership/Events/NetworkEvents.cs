@@ -77,7 +77,7 @@ public sealed record NetworkRenamed(NetworkId Network, string OldName, string Ne
 
     internal override VisibleTo VisibleTo => VisibleTo.NetworkViewers;
 
-    internal override PeerEffect PeerEffect => PeerEffect.None;
+    internal override PeerEffect PeerEffect => PeerEffect.OwnRecord;
 
     internal override IReadOnlyList<Scope> AffectedMembers => [];
 

@@ -6,6 +6,9 @@ internal enum PeerEffect
     /// <summary>Nothing.</summary>
     None,
 
+    /// <summary>It changes no peer, but what a host's stream tells a machine about its network.</summary>
+    OwnRecord,
+
     /// <summary>It can change or remove the affected node, but never adds a peer. Streams that do not list this node can ignore it.</summary>
     ListedPeer,
 

@@ -9,7 +9,12 @@ public abstract record ValueEvent(Scope Scope, string Name) : Event
 
     internal override VisibleTo VisibleTo => VisibleTo.ValueReaders;
 
-    internal override PeerEffect PeerEffect => Scope.Node is null ? PeerEffect.None : PeerEffect.ListedPeer;
+    internal override PeerEffect PeerEffect => Scope switch
+    {
+        { Node: not null } => PeerEffect.ListedPeer,
+        { Network: not null } => PeerEffect.OwnRecord,
+        _ => PeerEffect.None,
+    };
 
     internal override IReadOnlyList<Scope> AffectedMembers => [];
 

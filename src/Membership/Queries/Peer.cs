@@ -9,6 +9,9 @@ public sealed record PeerSelection(NodeId Node)
     /// <summary>The largest number of names in <see cref="Values"/>.</summary>
     internal const int ValuesMax = 16;
 
+    /// <summary>As the only name, it selects all values that are not quiet. It is no valid name, so no request can have it.</summary>
+    internal const string AllValues = "*";
+
     /// <summary>Selects the peers in this network, of which the node must be a member; null for all its networks.</summary>
     public NetworkId? Network { get; init; }
 
@@ -27,6 +30,8 @@ public sealed record PeerSelection(NodeId Node)
     /// begins a new list, whose first page has the node. A query ignores this property.
     /// </summary>
     public bool IncludeSelf { get; init; }
+
+    internal bool Includes(string name) => Names is [AllValues] || Names.Contains(name);
 }
 
 /// <summary>A peer of a node. Two peers are equal when their contents are.</summary>

@@ -15,7 +15,7 @@ namespace Membership.Queries;
 internal static class PeerStream
 {
     /// <summary>Returns true for the kinds of events that can change a list of peers.</summary>
-    public static bool Follows(Event e) => e.PeerEffect != PeerEffect.None;
+    public static bool Follows(Event e) => e.PeerEffect is not (PeerEffect.None or PeerEffect.OwnRecord);
 
     /// <summary>Returns true for an event that changes or removes a node that a stream does not show. Such an event need not wake the stream.</summary>
     /// <param name="e">The event.</param>
@@ -64,7 +64,7 @@ internal static class PeerStream
             if (!last.ListedUntil.IsNobody && id > last.ListedUntil) break;
             var peer = shared.Find(view, id);
             if (peer is null && (id == view.Selection.Node || (!isOfNetwork && IsStranger(view, id)))) continue;
-            if ((left -= peer?.Bytes ?? PeerView.BytesOf(null)) < 0) break;
+            if ((left -= peer?.Bytes ?? PeerView.BytesOf(peer: null)) < 0) break;
             if (peer is null) removed.Add(id);
             else peers.Add(peer);
         }
@@ -156,7 +156,8 @@ internal static class PeerStream
         }
     }
 
-    private static ulong AddSelf(ulong basis, Peer self)
+    /// <summary>Extends a hash by the node's own record.</summary>
+    public static ulong AddSelf(ulong basis, Peer self)
     {
         basis = XxHash64.HashToUInt64(self.PublicKey.ToArray(), (long)basis);
         foreach (var own in self.Networks) basis = Add(Add(basis, (ulong)own.Role), own.Tags);
@@ -173,7 +174,8 @@ internal static class PeerStream
         return Add(basis, (ulong)tags.Length);
     }
 
-    private static ulong Add(ulong basis, ulong number)
+    /// <summary>Extends a hash by a number.</summary>
+    public static ulong Add(ulong basis, ulong number)
     {
         Span<byte> bytes = stackalloc byte[sizeof(ulong)];
         BinaryPrimitives.WriteUInt64BigEndian(bytes, number);
@@ -190,8 +192,11 @@ internal sealed record PeerPage(IReadOnlyList<SharedPeer> Items, ImmutableArray<
     /// <summary>The peers of <see cref="Items"/>.</summary>
     public ImmutableArray<Peer> Peers => [.. Items.Select(static item => item.Peer)];
 
-    /// <summary>The node itself, if the selection includes it and the page begins a new list; otherwise null.</summary>
+    /// <summary>The node itself, if the selection includes it and the consumer lacks it; otherwise null.</summary>
     public SharedPeer? Self { get; init; }
+
+    /// <summary>On a host's route: the JSON of the node's <see cref="OwnRecord"/>, if the stream has not sent it yet. Otherwise null.</summary>
+    public byte[]? Machine { get; init; }
 
     /// <summary>On a host's route: the lifetime of the node's lease in seconds, or 0 for a permanent node. Otherwise null.</summary>
     public uint? LifetimeS { get; init; }

@@ -31,7 +31,7 @@ internal static class PeerSuspects
             var subjects = happened.Subjects;
             if (revision > view.State.Revision || !PeerStream.Follows(happened) || !view.MayConcern(subjects)) continue;
             if (happened.PeerEffect == PeerEffect.Reset) return null;
-            if (happened is ValueDeclared declared && view.Selection.Names.Contains(declared.Declaration.Name)) return null;
+            if (happened is ValueDeclared declared && view.Selection.Includes(declared.Declaration.Name)) return null;
             if (happened is ValueEvent value && !view.Shows(value.Scope, value.Name)) continue;
             foreach (var node in (ReadOnlySpan<NodeId>)[subjects.Node, subjects.Named, subjects.AlsoNamed])
             {

@@ -12,8 +12,9 @@ internal sealed class PeerView(MembershipState state, PeerSelection selection)
     /// <summary>The largest number of peers that a page lists.</summary>
     public const int PageItemsMax = 1_000;
 
-    // Without this limit, one peer could make a page too large for all other members.
-    private const int ValueBytesMax = 160 * 1024;
+    /// <summary>The size limit of a peer's values. Without it, one peer could make a page too large for all other members.</summary>
+    public const int ValueBytesMax = 160 * 1024;
+
     private const int RecordBytes = 64;
 
     public MembershipState State => state;
@@ -33,6 +34,9 @@ internal sealed class PeerView(MembershipState state, PeerSelection selection)
     /// <summary>Estimates the size of a peer.</summary>
     public static int BytesOf(Peer? peer) =>
         RecordBytes + (peer is null ? 0 : peer.Networks.Sum(shared => RecordBytes + shared.Tags.Sum(tag => tag.Length)) + peer.Values.Sum(BytesOf));
+
+    /// <summary>Estimates the size of a value.</summary>
+    public static int BytesOf(StoredValue value) => RecordBytes + value.Name.Length + value.Content.Bytes.Length;
 
     /// <summary>Returns the selected networks in which another node has a membership, even an expired one.</summary>
     public IEnumerable<NetworkId> NetworksWith(NodeId other) =>
@@ -76,7 +80,7 @@ internal sealed class PeerView(MembershipState state, PeerSelection selection)
     public Peer? FindSelf() => Describe(selection.Node, Networks);
 
     /// <summary>Returns true when a value is selected, and the node may read it of its peers. The answer is the same for each peer.</summary>
-    public bool Shows(Scope scope, string name) => selection.Names.Contains(name) && state.Tables.Values.DeclarationOf(name)?.Readers is { } level
+    public bool Shows(Scope scope, string name) => FindSelected(name)?.Readers is { } level
         && (level is ValueAccess.Peers or ValueAccess.Viewers
             || (scope.Network is { } network && Access.Grants(state.Tables, Actor.ForNode(selection.Node), network, level)));
 
@@ -107,8 +111,6 @@ internal sealed class PeerView(MembershipState state, PeerSelection selection)
     /// <summary>Returns all peers after an id, in ascending order.</summary>
     public Page<Peer, NodeId> ListAll(NodeId after) => new([.. FirstAfter(after, state.Tables.Nodes.Count).Select(id => Find(id)!)], null);
 
-    private static int BytesOf(StoredValue value) => RecordBytes + value.Name.Length + value.Content.Bytes.Length;
-
     private IEnumerable<NetworkId> NetworksIncluding(NodeId member) => member == selection.Node ? Networks : NetworksWith(member);
 
     // Each page of each stream has its own view, so the usual case allocates nothing.
@@ -123,7 +125,13 @@ internal sealed class PeerView(MembershipState state, PeerSelection selection)
         return [];
     }
 
-    private bool ShowsOwn(string name) => selection.Names.Contains(name) && state.Tables.Values.DeclarationOf(name) is { Readers: not ValueAccess.Admins };
+    private bool ShowsOwn(string name) => FindSelected(name) is { Readers: not ValueAccess.Admins };
+
+    private ValueDeclaration? FindSelected(string name)
+    {
+        var declaration = selection.Includes(name) ? state.Tables.Values.DeclarationOf(name) : null;
+        return declaration is { Quiet: true } && selection.Names is [PeerSelection.AllValues] ? null : declaration;
+    }
 
     private Peer? Describe(NodeId id, IEnumerable<NetworkId> shared)
     {

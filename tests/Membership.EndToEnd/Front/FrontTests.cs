@@ -181,9 +181,10 @@ public sealed class FrontTests
 
         async Task RestrictAsync(bool isRestricted)
         {
-            (await scene.Cluster.SetNodeSuspendedAsync(new(bob.Node), isRestricted)).Require();
-            (await scene.Cluster.SetMemberSuspendedAsync(new(ops), new(bob.Node), isRestricted)).Require();
-            (await scene.Cluster.SetPeerRulesAsync(new(ops), new(new TagPair(TagPair.Any, isRestricted ? "server" : TagPair.Any)))).Require();
+            var admin = scene.Cluster.WithAuditReason("stock clients ignore this");
+            (await admin.SetNodeSuspendedAsync(new(bob.Node), isRestricted)).Require();
+            (await admin.SetMemberSuspendedAsync(new(ops), new(bob.Node), isRestricted)).Require();
+            (await admin.SetPeerRulesAsync(new(ops), new(new TagPair(TagPair.Any, isRestricted ? "server" : TagPair.Any)))).Require();
         }
     }
 

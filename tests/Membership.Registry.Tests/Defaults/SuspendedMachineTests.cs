@@ -96,22 +96,23 @@ public sealed class SuspendedMachineTests : IAsyncLifetime
         await StartAsync(heldVersion);
         await SuspendAsync(isWholeNode, suspended: true);
         await using var machine = new MachineClient(_key, new() { Hosts = [_service.Address], JoinKey = _joinKey, TimeProvider = _cluster.Time });
-        await SeeRejectionAsync();
+        await SeeSuspensionAsync();
         Assert.Null(machine.Current.Enrolment);
 
         await SuspendAsync(isWholeNode, suspended: false);
         await SeePeerAsync();
         await SuspendAsync(isWholeNode, suspended: true);
-        await SeeRejectionAsync();
+        await SeeSuspensionAsync();
         Assert.Empty(machine.Current.Peers);
         await SuspendAsync(isWholeNode, suspended: false);
         await SeePeerAsync();
 
+        await Wait.UntilAsync(() => machine.Current.Enrolment is not null, "the host's steps");
         Assert.Equal($"{_node}:", await machine.Http.GetStringAsync("echo"));
 
         Task SeePeerAsync() => Wait.UntilAsync(() => machine.Current is { IsCurrent: true, Peers.Count: 1 }, "the peer");
 
-        Task SeeRejectionAsync() => Wait.UntilAsync(() => machine.Current.Failure is MembershipRequestException { Code: Code.Suspended }, "the rejection");
+        Task SeeSuspensionAsync() => Wait.UntilAsync(() => machine.Current is { Status: MachineStatus.Suspended, IsCurrent: true }, "the suspension");
     }
 
     private async Task StartAsync(uint? heldVersion)

@@ -118,6 +118,8 @@ internal sealed partial class FaultyPath : DelegatingHandler
     [GeneratedRegex("\"code\":\"(unknown_signer|stale_credential|node_not_found|not_a_member)\"")]
     private static partial Regex EndOfAccess();
 
+    private static bool IsEnrolment(HttpRequestMessage request) => request.RequestUri!.AbsolutePath.EndsWith("/enrol", StringComparison.Ordinal);
+
     private Connection Connect(HttpRequestMessage request)
     {
         var host = request.RequestUri!.Port - 1;
@@ -140,7 +142,7 @@ internal sealed partial class FaultyPath : DelegatingHandler
         PathFault.Rejected => new(Rejection),
         PathFault.WebPage => new() { Content = new StringContent("<html>Back soon</html>", Encoding.UTF8, "text/html") },
         PathFault.Endless when request.Method == HttpMethod.Get => Flood(HttpStatusCode.OK, "text/event-stream"),
-        PathFault.Endless when request.RequestUri!.AbsolutePath == "/enrol" => Flood(HttpStatusCode.OK, "application/json"),
+        PathFault.Endless when IsEnrolment(request) => Flood(HttpStatusCode.OK, "application/json"),
         PathFault.Endless => Flood(HttpStatusCode.InternalServerError, "application/problem+json"),
         _ => null,
     };
@@ -164,7 +166,7 @@ internal sealed partial class FaultyPath : DelegatingHandler
             response.Content = new StreamContent(events) { Headers = { ContentType = response.Content.Headers.ContentType } };
             StreamHost = connection.Host;
         }
-        else if (request.RequestUri!.AbsolutePath == "/enrol")
+        else if (IsEnrolment(request))
         {
             HasEnded = false;
         }

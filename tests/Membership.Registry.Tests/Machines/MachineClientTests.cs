@@ -6,6 +6,7 @@ using Membership.Protocol.Signing;
 using Membership.Registry.Tests.Handlers;
 using Membership.Registry.Tests.Web;
 using Membership.Testing;
+using Membership.Web;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
@@ -114,6 +115,24 @@ public sealed class MachineClientTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_registry_that_was_founded_anew_cannot_confirm_a_logout()
+    {
+        var saved = await RunOnceAsync();
+        await using var mistaken = await MembershipTestCluster.StartAsync(1);
+        await using var mistakenService = await ServeAsync(mistaken);
+        var own = _service;
+        _service = mistakenService;
+        await using var machine = Start(saved);
+
+        var leaving = machine.LeaveAsync();
+        await Wait.UntilAsync(() => Count("Logging out failed.*wrong_cluster") >= 1, "the rejection");
+        _service = own;
+        await leaving;
+
+        Assert.Equal(Code.NodeNotFound, (await Admin.GetNodeAsync(saved.Node!.Value)).Code);
+    }
+
+    [Fact]
     public async Task The_stream_brings_the_present_address_after_a_suspension_and_a_restart()
     {
         await using var first = Start();
@@ -151,12 +170,7 @@ public sealed class MachineClientTests : IAsyncLifetime, IDisposable
         var rejected = await machine.ReadChangesAsync().FirstAsync(state => state.Failure is MembershipRequestException { Code: Code.JoinTokenInvalid });
         Assert.Equal((0, false), (rejected.Peers.Count, rejected.IsCurrent));
 
-        // The write wakes the stream, whose timers do not follow the advance.
-        async Task LapseAsync()
-        {
-            await _cluster.AdvanceAsync(TimeSpan.FromHours(2));
-            (await Admin.SetValueAsync(new NodeId(1), Address, $"{_enrolments}")).Require();
-        }
+        async Task LapseAsync() => (await Admin.DeregisterNodeAsync(machine.Current.Node!.Value, allowReturn: true)).Require();
     }
 
     [Fact]
@@ -187,13 +201,15 @@ public sealed class MachineClientTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task A_saved_enrolment_that_cannot_fill_a_new_route_is_replaced()
+    public async Task A_state_that_lacks_the_ids_of_a_route_gets_them_without_losing_its_node()
     {
         var saved = await RunOnceAsync();
+        var former = new MachineState { Enrolment = JsonElement.Parse($"{saved.Node}"), Peers = saved.Peers, Cursor = saved.Cursor };
 
-        await using var machine = Start(saved with { Enrolment = JsonElement.Parse($"{saved.Node}") }, "approved/{network}/peers");
+        await using var machine = Start(former, "approved/{network}/peers?of={node}");
 
         await SeeAsync(machine, peers: 1);
+        Assert.Equal(saved.Node, machine.Current.Node);
     }
 
     [Fact]
@@ -230,7 +246,7 @@ public sealed class MachineClientTests : IAsyncLifetime, IDisposable
         $"{peers} peers and the address '{address}'");
 
     private static Task SeeSuspensionAsync(MachineClient machine) =>
-        Wait.UntilAsync(() => machine.Current is { Peers.IsEmpty: true, Failure: MembershipRequestException { Code: Code.Suspended } }, "the suspension");
+        Wait.UntilAsync(() => machine.Current is { Peers.IsEmpty: true, Status: MachineStatus.Suspended, IsCurrent: true }, "the suspension");
 
     private static async Task<(NetworkId Network, string JoinKey)> FoundAsync(MembershipTestCluster cluster)
     {
@@ -272,6 +288,11 @@ public sealed class MachineClientTests : IAsyncLifetime, IDisposable
             web.MapMembershipPeers("/peers", [Address], Render, self => $"{self.ValueOf(Address)}");
             web.MapMembershipPeers("/approved/{network}/peers", [], Render).RequireMember(tag: Approved);
             web.MapPut("/me/address", MachineWorld.StoreAddressAsync).RequireAuthorization();
+            web.MapPost("/me/logout", async (HttpContext http, IMembership registry) =>
+            {
+                http.Response.Headers[HostRoutes.ClusterHeader] = "any";
+                (await registry.As(http.User.GetActor()).DeregisterNodeAsync(http.User.GetNode())).Require();
+            }).RequireAuthorization();
 
             static JsonNode Render(Queries.Peer peer) => new JsonObject { ["node"] = peer.Node.Value };
         });

@@ -53,13 +53,13 @@ public sealed class MachinePaceTests : IDisposable
     }
 
     [Fact]
-    public async Task It_publishes_a_change_at_once_and_renews_while_the_host_rejects_another_value()
+    public async Task It_publishes_each_value_at_once_and_renews_while_the_host_rejects_another_value()
     {
         _host.Reject = request => request.RequestUri!.AbsolutePath == "/bad" ? ScriptedHost.Coded(HttpStatusCode.BadRequest, "invalid_argument") : null;
         await using var machine = await StartAsync();
 
         machine.Publish("bad", "x");
-        foreach (var (value, count) in new[] { ("1", 1), ("1", 1), ("2", 2) })
+        foreach (var (value, count) in new[] { ("1", 1), ("1", 2), ("2", 3) })
         {
             machine.Publish("nodes/{node}", value);
             await Wait.UntilAsync(() => _host.Count("/nodes/7") == count, "the publication");
@@ -100,6 +100,7 @@ public sealed class MachinePaceTests : IDisposable
     [Theory]
     [InlineData("join_token_invalid", true)]
     [InlineData("suspended", false)]
+    [InlineData("approval_pending", false)]
     [InlineData("rate_limited", false)]
     [InlineData("OfSomeGateway", false)]
     [InlineData(null, false)]
@@ -111,7 +112,7 @@ public sealed class MachinePaceTests : IDisposable
         await _host.Time.RunUntilAsync(() => _host.Count("/enrol") >= 15, TimeSpan.FromSeconds(4), "the retries");
 
         // The clock can run ahead of the client, which lengthens single pauses.
-        var times = _host.Requests.Select(request => request.At).Skip(10).ToList();
+        var times = _host.Requests.Where(request => request.Uri.AbsolutePath == "/enrol").Select(request => request.At).Skip(10).ToList();
         var shortest = times.Zip(times.Skip(1), (one, next) => (next - one).TotalSeconds).Min();
         Assert.InRange(shortest, isDenied ? 90 : 4, isDenied ? 200 : 20);
     }
@@ -176,7 +177,7 @@ public sealed class MachinePaceTests : IDisposable
     {
         await using var machine = await StartAsync();
         await _host.SendAsync("""{"reset":true,"partial":true,"peers":[{"node":8}],"removed":[],"cursor":"half"}""");
-        await _host.SendAsync("""{"peers":[{"Node":"9"}],"removed":[],"cursor":"whole"}""");
+        await _host.SendAsync("""{"peers":[{"node":9}],"removed":[],"cursor":"whole"}""");
         Assert.Equal([8u, 9u], (await machine.ReadChangesAsync().FirstAsync(state => state.Peers.Keys.First().Value != 1)).Peers.Keys.Select(id => id.Value));
 
         _host.Reject = _ => ScriptedHost.Coded(HttpStatusCode.Unauthorized, "unknown_signer");
@@ -186,13 +187,78 @@ public sealed class MachinePaceTests : IDisposable
     }
 
     [Fact]
+    public async Task A_machine_without_a_join_key_says_so_and_asks_at_least_twice_a_minute()
+    {
+        _host.Reject = _ => ScriptedHost.Coded(HttpStatusCode.Unauthorized, "unknown_signer");
+        var options = _host.Options("https://a.invalid");
+        options.JoinKey = " ";
+        await using var machine = new MachineClient(_key, options);
+
+        await _host.Time.RunUntilAsync(() => _host.Count("/peers") >= 15, TimeSpan.FromSeconds(2), "the retries");
+
+        var times = _host.Requests.Select(request => request.At).Skip(10).ToList();
+        Assert.InRange(times.Zip(times.Skip(1), (one, next) => (next - one).TotalSeconds).Min(), 15, 40);
+        Assert.Equal((0, MachineStatus.Joining), (_host.Count("/enrol"), machine.Current.Status));
+        Assert.Contains("has no JoinKey", machine.Current.Failure!.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false, "peers")]
+    [InlineData(true, "peers")]
+    [InlineData(true, "networks/{network}/peers")]
+    public async Task At_an_older_host_it_keeps_its_peers_and_its_lease_and_names_the_cause(bool hasSavedState, string route)
+    {
+        var options = _host.Options("https://a.invalid");
+        (options.PeersRoute, options.JoinKey) = (route, $"mjk_1_1_{new string('0', 32)}");
+        if (hasSavedState) options.SavedState = MachineState.FromJson("""{"enrolment":7,"peers":{"1":{"node":1}},"self":null,"cursor":"old"}""");
+        (_host.IsOlder, _host.Lifetime) = (true, 30);
+        await using var machine = new MachineClient(_key, options);
+
+        await _host.Time.RunUntilAsync(() => _host.Count(Renewal) >= 5, TimeSpan.FromSeconds(1), "the renewals");
+        Assert.Equal((1, false), (machine.Current.Peers.Count, machine.Current.IsCurrent));
+        Assert.Contains("Upgrade the hosts", machine.Current.Failure!.Message, StringComparison.Ordinal);
+
+        _host.IsOlder = false;
+        await _host.Time.RunUntilAsync(() => machine.Current.IsCurrent, TimeSpan.FromSeconds(1), "the upgraded host");
+        Assert.Equal((new NodeId(7), null), (machine.Current.Node, machine.Current.Failure));
+    }
+
+    [Fact]
+    public async Task It_stays_on_an_overloaded_host_twice_before_it_moves()
+    {
+        _host.Reject = _ => ScriptedHost.Coded(HttpStatusCode.ServiceUnavailable, "overloaded");
+        await using var machine = Start();
+
+        await _host.Time.RunUntilAsync(() => _host.Count("/enrol") >= 7, TimeSpan.FromSeconds(1), "the retries");
+
+        var first = _host.Requests.First().Uri.Host;
+        Assert.Equal([true, true, true, false, false, false, true], _host.Requests.Take(7).Select(request => request.Uri.Host == first));
+    }
+
+    [Fact]
+    public async Task Only_a_host_can_confirm_a_logout_which_goes_on_after_the_caller_has_timed_out()
+    {
+        await using var machine = await StartAsync();
+        _host.Reject = _ => new() { Content = new StringContent("""{"ok":true}""") };
+
+        var leaving = machine.LeaveAsync();
+        Assert.Equal((MachineStatus.Leaving, 0), (machine.Current.Status, machine.Current.Peers.Count));
+        await Wait.UntilAsync(() => machine.Current.Failure is not null, "the first attempt");
+        await _host.Time.RunUntilAsync(() => leaving.IsCompleted, TimeSpan.FromSeconds(1), "the timeout");
+        Assert.Contains("not from a host", (await Assert.ThrowsAsync<TimeoutException>(() => leaving)).Message, StringComparison.Ordinal);
+
+        _host.Reject = _ => null;
+        await _host.Time.RunUntilAsync(() => machine.Current.Status is MachineStatus.Left, TimeSpan.FromSeconds(1), "the logout");
+        Assert.Equal((1, null), (_host.Count("/enrol"), machine.Current.Failure));
+    }
+
+    [Fact]
     public void Invalid_options_are_rejected_at_once()
     {
         MachineClientOptions[] invalid =
         [
             new() { Hosts = [], JoinKey = "key" },
             new() { Hosts = [new("localhost:80")], JoinKey = "key" },
-            new() { Hosts = [new("http://localhost")], JoinKey = "" },
             new() { Hosts = [new("http://localhost")], JoinKey = "key", RenewalIntervalMax = TimeSpan.Zero },
         ];
         Assert.All(invalid, options => Assert.ThrowsAny<ArgumentException>(() => new MachineClient(_key, options)));

@@ -167,7 +167,7 @@ public sealed class MachineSimulation
                 _faults[random.Next(Hosts)] = random.GetItems(Enum.GetValues<PathFault>(), 1)[0];
                 break;
             case 6:
-                machine.ClockError = TimeSpan.FromMinutes(random.Next(-600, 600));
+                machine.Time.Error = TimeSpan.FromMinutes(random.Next(-600, 600));
                 break;
             case 7:
                 await machine.RebootAsync();
@@ -231,7 +231,7 @@ public sealed class MachineSimulation
             throw new IOException("The logger's disk is full.");
     }
 
-    private sealed class Machine : TimeProvider, IAsyncDisposable
+    private sealed class Machine : IAsyncDisposable
     {
         private readonly NodeKey _key = Handlers.TestNode.NewKey();
         private readonly MachineWorld _world;
@@ -245,6 +245,7 @@ public sealed class MachineSimulation
         public Machine(MachineWorld world, FaultyPath path, string joinKey, int hosts, ILogger? logger)
         {
             (_world, Path, _joinKey, _hosts, _logger) = (world, path, joinKey, hosts, logger);
+            Time = new(world);
             _client = Start(saved: null);
         }
 
@@ -252,16 +253,7 @@ public sealed class MachineSimulation
 
         public MachineState State => _client.Current;
 
-        public TimeSpan ClockError { get; set; }
-
-        public override long TimestampFrequency => _world.Timers.TimestampFrequency;
-
-        public override DateTimeOffset GetUtcNow() => _world.Clock.GetUtcNow() + ClockError;
-
-        public override long GetTimestamp() => _world.Timers.GetTimestamp();
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            _world.Timers.CreateTimer(callback, state, dueTime, period);
+        public MachineTime Time { get; }
 
         public void Move(string address) => _client.Publish("me/address", _address = address);
 
@@ -313,7 +305,7 @@ public sealed class MachineSimulation
                 PeersRoute = $"networks/{_world.Network}/peers",
                 SavedState = saved,
                 Handler = Path,
-                TimeProvider = this,
+                TimeProvider = Time,
                 Logger = _logger,
             });
             client.Publish("me/address", _address);

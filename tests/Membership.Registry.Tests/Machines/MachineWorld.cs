@@ -19,6 +19,12 @@ internal sealed class MachineWorld : IAsyncDisposable
 {
     public const string Address = "at";
 
+    /// <summary>The path under which <c>MapMembershipMachines</c> serves.</summary>
+    public const string AllRoutes = "all";
+
+    /// <summary>The value that the host's enrolment step sets there.</summary>
+    public const string Zone = "zone";
+
     private const string Id = "r1";
 
     private readonly ClusterSecret _secret = new(new byte[ClusterSecret.Bytes]);
@@ -108,6 +114,7 @@ internal sealed class MachineWorld : IAsyncDisposable
                 web.MapMembershipRenewal("/me/renewal");
                 web.MapMembershipPeers("/networks/{network}/peers", [Address], Render);
                 web.MapPut("/me/address", StoreAddressAsync).RequireAuthorization().WithMembershipProblems();
+                web.MapGroup(AllRoutes).MapMembershipMachines(new() { AddEnrolmentSteps = (change, node, _) => change.SetValue(node, Zone, "eu") });
             });
     }
 

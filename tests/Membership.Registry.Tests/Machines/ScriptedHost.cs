@@ -19,6 +19,9 @@ internal sealed class ScriptedHost : HttpMessageHandler
 
     public int? Lifetime { get; set; }
 
+    /// <summary>Responds as release 1.1.0, which names neither the node nor its networks.</summary>
+    public bool IsOlder { get; set; }
+
     public Func<HttpRequestMessage, HttpResponseMessage?> Reject { get; set; } = _ => null;
 
     /// <summary>Chooses the requests that never get a response.</summary>
@@ -43,7 +46,8 @@ internal sealed class ScriptedHost : HttpMessageHandler
     public async Task<string> SendPageAsync()
     {
         var (cursor, lease) = ($"{Interlocked.Increment(ref _pages)}", Lifetime is null ? "" : $",\"lifetime_s\":{Lifetime}");
-        await SendAsync($$"""{"peers":[{"node":1}],"removed":[],"cursor":"{{cursor}}"{{lease}}}""");
+        var own = IsOlder ? "" : ""","machine":{"node":7,"networks":[{"network":1,"name":"fleet","role":"member","tags":[],"values":{}}]}""";
+        await SendAsync($$"""{"peers":[{"node":1}],"removed":[],"cursor":"{{cursor}}"{{lease}}{{own}}}""");
         return cursor;
     }
 
@@ -55,10 +59,19 @@ internal sealed class ScriptedHost : HttpMessageHandler
         Requests.Enqueue((request.RequestUri!, Time.GetUtcNow(), cursor, $"{request.Headers}"));
         if (IsSilent(request)) await Task.Delay(Timeout.Infinite, cancellationToken);
         if (Reject(request) is { } rejection) return rejection;
-        if (request.Method != HttpMethod.Get) return new() { Content = new StringContent("7") };
+        if (request.Method != HttpMethod.Get) return Confirm();
         _stream = new();
         await SendPageAsync();
         StreamHost = request.RequestUri!.Host;
         return new() { Content = new StreamContent(_stream.Reader.AsStream()) { Headers = { ContentType = new("text/event-stream") } } };
+    }
+
+    private HttpResponseMessage Confirm()
+    {
+        var response = new HttpResponseMessage { Content = new StringContent("welcome"), Headers = { { HostRoutes.ClusterHeader, "" } } };
+        if (IsOlder) return response;
+        response.Headers.Add(HostRoutes.NodeHeader, "7");
+        response.Headers.Add(HostRoutes.NetworkHeader, "1");
+        return response;
     }
 }

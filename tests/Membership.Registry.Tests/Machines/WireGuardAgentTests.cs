@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Membership.Client;
 using WireGuardAgent;
 using Mesh = WireGuardAgent.Mesh;
@@ -26,13 +25,27 @@ public sealed class WireGuardAgentTests
     }
 
     [Fact]
-    public void A_state_file_of_release_1_0_0_becomes_a_saved_state_without_loss()
+    public void A_state_file_of_release_1_1_0_keeps_its_node_addresses_and_peers()
     {
         const string File = """{"Me":{"Node":2,"Network":1,"Address":"fd00::2/96"},"Cursor":"c","Peers":{"3":"[Peer]"},"Addresses":["100.64.0.2/10"]}""";
 
-        var state = MachineState.FromJson(JsonSerializer.Deserialize<Mesh>(File)!.ToState().ToJson());
+        var mesh = Mesh.Of(MachineState.FromJson(FormerFiles.ReadMesh(File)!.ToJson()))!;
 
-        Assert.Equal(new NodeId(2), state.Node);
-        Assert.Equal(File, JsonSerializer.Serialize(Mesh.Of(state)));
+        Assert.Equal(new NodeId(2), mesh.Node);
+        Assert.Equal(["100.64.0.2/10"], mesh.Addresses);
+        Assert.Equal(["[Peer]"], mesh.Peers);
+        Assert.Null(FormerFiles.ReadMesh(File[..^9]));
+    }
+
+    [Fact]
+    public void An_interface_gets_only_the_peers_of_the_latest_enrolments_network()
+    {
+        var state = MachineState.FromJson("""
+            {"node":2,"enrolment":{"node":2,"network":7},"peers":{
+                "3":{"networks":[{"network":1,"config":"3 in 1"},{"network":7,"config":"3 in 7"}]},
+                "4":{"networks":[{"network":1,"config":"4 in 1"}]}}}
+            """);
+
+        Assert.Equal(["3 in 7"], Mesh.Of(state)!.Peers);
     }
 }

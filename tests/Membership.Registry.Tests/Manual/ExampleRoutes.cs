@@ -21,6 +21,9 @@ internal sealed partial class ExampleRoutes(WebApplication app, HttpClient http,
     // This route needs the reader's own policy and a second replica, and its response has no body.
     private const string AddsReplica = "/replicas/{id}";
 
+    // These need bodies of their own, or delete the caller. The machine guide calls them through its clients.
+    private static readonly string[] OfMachineClient = ["me/values/{**name}", "me/key", "me/logout"];
+
     public static async Task CallAllAsync(WebApplication app)
     {
         var membership = app.Services.GetRequiredService<IMembership>();
@@ -44,7 +47,7 @@ internal sealed partial class ExampleRoutes(WebApplication app, HttpClient http,
     private async Task ExpectAsync(Func<HttpStatusCode, bool> isExpected)
     {
         var routes = ((IEndpointRouteBuilder)app).DataSources.SelectMany(source => source.Endpoints).Cast<RouteEndpoint>();
-        foreach (var route in routes.Where(route => route.RoutePattern.RawText != AddsReplica))
+        foreach (var route in routes.Where(route => route.RoutePattern.RawText is { } path and not AddsReplica && !OfMachineClient.Any(path.EndsWith)))
         {
             using var limit = new CancellationTokenSource(Wait.Limit);
             using var request = RequestFor(route);

@@ -18,6 +18,7 @@ public sealed partial class ExampleTests(ExampleProcess process) : IClassFixture
     [Theory]
     [MemberData(nameof(Pages))]
     [InlineData("../operate/back-up")]
+    [InlineData("../reference/machine-client")]
     public async Task An_example_prints_what_its_comments_say(string page)
     {
         var (hasPassed, log) = await process.RunAsync(page);

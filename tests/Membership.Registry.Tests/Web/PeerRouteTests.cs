@@ -192,7 +192,7 @@ public sealed class PeerRouteTests
         public async Task<JsonNode> NextChangeAsync()
         {
             do await NextAsync();
-            while (Last["peers"] is JsonArray { Count: 0 } && Last["removed"] is JsonArray { Count: 0 });
+            while (Last["peers"] is JsonArray { Count: 0 } && Last["removed"] is JsonArray { Count: 0 } && Last["self"] is null);
             return Last;
         }
 

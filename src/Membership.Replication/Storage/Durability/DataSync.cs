@@ -1,7 +1,11 @@
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
+#if CLIENT
+namespace Membership.Client.Storage;
+#else
 namespace Membership.Replication.Storage;
+#endif
 
 /// <summary>Flushes files and reports every failure. The flush of .NET 10 ignores the errors of fsync, so the analyzer bans it everywhere else.</summary>
 internal static class DataSync

@@ -1,6 +1,10 @@
 using System.Runtime.InteropServices;
 
+#if CLIENT
+namespace Membership.Client.Storage;
+#else
 namespace Membership.Replication.Storage;
+#endif
 
 /// <summary>Changes files so that a crash at any moment leaves either the old or the new content.</summary>
 internal static class DurableFile

@@ -1,7 +1,11 @@
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
+#if CLIENT
+namespace Membership.Client.Storage;
+#else
 namespace Membership.Replication.Storage;
+#endif
 
 /// <summary>Makes folders and the names in them durable.</summary>
 internal static class DurableFolder

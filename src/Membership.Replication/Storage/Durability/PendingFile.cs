@@ -1,6 +1,10 @@
 using System.Security.Cryptography;
 
+#if CLIENT
+namespace Membership.Client.Storage;
+#else
 namespace Membership.Replication.Storage;
+#endif
 
 /// <summary>
 /// A file that gets its name only when its content is on the disk. Until then, it has a temporary name, and a former file stays as it is. Disposal deletes a

@@ -1,0 +1,157 @@
+using System.Diagnostics.CodeAnalysis;
+using Membership.Protocol.Signing;
+
+namespace Membership.Client;
+
+/// <summary>The tasks that make a machine a member, and follow its peers.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "The semaphore has no wait handle.")]
+internal sealed class Follower(MachineClientOptions options, HostRoutes routes, SignedCalls calls, Watched<MachineStage> stage, CancellationToken stop)
+{
+    private const string OlderHost =
+        "The host is older than this agent, and does not tell a machine about itself. Upgrade the hosts to Membership 2.0 or later.";
+
+    private readonly SemaphoreSlim _enrolling = new(1, 1);
+
+    // The pages of an unfinished list, with the period and the cursor that they build on. A slow link would otherwise lose them with each broken stream.
+    private (PeerPages List, object Period, string? Cursor)? _unfinished;
+
+    /// <summary>Returns when no enrolment is under way. After a logout has begun, none starts.</summary>
+    public async Task WaitForEnrolmentAsync()
+    {
+        await _enrolling.WaitAsync(stop).ConfigureAwait(false);
+        _enrolling.Release();
+    }
+
+    public async Task FollowAsync(Action succeeded)
+    {
+        var start = await stage.WaitAsync(static next => !next.IsLoggedOut, stop).ConfigureAwait(false);
+        await (start.HasNode && routes.CanFollow(start.State) ? StreamAsync(start, succeeded) : JoinAsync(start, succeeded)).ConfigureAwait(false);
+    }
+
+    /// <summary>Enrols a member again. The stream tells whether it still is one, so a rejected key does no harm.</summary>
+    public async Task PresentKeyAsync(Action succeeded)
+    {
+        if (!IsKeyDue(stage.Value)) succeeded();
+        await stage.WaitAsync(IsKeyDue, stop).ConfigureAwait(false);
+        try
+        {
+            await EnrolAsync().ConfigureAwait(false);
+        }
+        catch (MembershipRequestException e) when (IsFinal(e))
+        {
+            stage.Update(static now => now with { JoinKey = JoinKeyStep.Presented });
+            Retries.Log(options.Logger, logger => Retries.LogRejectedKey(logger, e.Message));
+        }
+
+        succeeded();
+    }
+
+    // A waiting or suspended machine keeps its short retries, because they renew its lease.
+    private static bool IsFinal(MembershipRequestException e) => HostRoutes.IsDenial(e) && e.Code is not (Code.Suspended or Code.ApprovalPending);
+
+    private bool IsKeyDue(MachineStage now) =>
+        now is { JoinKey: JoinKeyStep.Due, HasNode: true } && options.JoinKey is not null && !now.IsSuspendedIn(routes.NetworkOfKey);
+
+    // A machine whose key is rejected may still be a member: it waits, is suspended, or an admin has added it. Only its stream can tell.
+    private async Task JoinAsync(MachineStage start, Action succeeded)
+    {
+        MembershipRequestException? denial = null;
+        try
+        {
+            if (options.JoinKey is not null)
+            {
+                await EnrolAsync().ConfigureAwait(false);
+                if (routes.CanFollow(stage.Value.State) || stage.Value.IsLoggedOut) return;
+                throw new NotSupportedException(OlderHost);
+            }
+        }
+        catch (MembershipRequestException e) when (HostRoutes.IsDenial(e))
+        {
+            denial = e;
+            calls.UpdateFor(start, now => now.Denied(e));
+        }
+
+        var isListed = false;
+        try
+        {
+            await StreamAsync(start, () =>
+            {
+                isListed = true;
+                succeeded();
+            }).ConfigureAwait(false);
+        }
+        catch (Exception e) when (!isListed && !stop.IsCancellationRequested && (denial ?? WithoutKey(e)) is { } shown)
+        {
+            if (IsFinal(shown)) shown.Data[Retries.Denied] = true;
+            throw shown;
+        }
+    }
+
+    private static MembershipRequestException? WithoutKey(Exception failure)
+    {
+        if (failure is not MembershipRequestException { Code: { } code } || !PeerSource.EndsAccess(code)) return null;
+        return new(Rejection.From(code) with { Detail = "the machine is not a member of any network, and has no JoinKey to enrol with" }, requestId: null);
+    }
+
+    private async Task EnrolAsync()
+    {
+        await _enrolling.WaitAsync(stop).ConfigureAwait(false);
+        try
+        {
+            await calls.SendAsync(async key =>
+            {
+                if (stage.Value.IsLoggedOut) return;
+                var sentAt = options.TimeProvider.GetTimestamp();
+                var response = await routes.EnrolAsync(key, stop).ConfigureAwait(false);
+                stage.Update(now => now.Enrolled(response, routes.Cluster, sentAt));
+            }).ConfigureAwait(false);
+        }
+        finally
+        {
+            _enrolling.Release();
+        }
+    }
+
+    // It returns when another task has ended the access, has enrolled the machine in another network, or has moved it to another host.
+    private async Task StreamAsync(MachineStage start, Action succeeded)
+    {
+        using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var stream = calls.SendAsync(key => ReadAsync(key, start, succeeded, ends.Token));
+        await Task.WhenAny(stream, stage.WaitAsync(now => now.Period != start.Period || now.Moves != start.Moves, ends.Token)).ConfigureAwait(false);
+        var isReplaced = !stream.IsCompleted;
+        await ends.CancelAsync().ConfigureAwait(false);
+        try
+        {
+            await stream.ConfigureAwait(isReplaced ? ConfigureAwaitOptions.SuppressThrowing : ConfigureAwaitOptions.None);
+        }
+        catch (Exception e)
+        {
+            if (HostRoutes.IsLasting(e)) _unfinished = null;
+            calls.UpdateFor(start, now => now.Rejected(e));
+            throw;
+        }
+    }
+
+    private Task ReadAsync(NodeKey key, MachineStage start, Action succeeded, CancellationToken cancel)
+    {
+        var state = stage.Value.State;
+        var continues = _unfinished is { } earlier && earlier.Period == start.Period && earlier.Cursor == state.Cursor;
+        var list = continues ? _unfinished!.Value.List : new(state, options.IdOfPeer);
+        list.HasOwnRecord = false;
+        return routes.FollowAsync(new(key, state with { Cursor = list.State.Cursor }), (page, cluster) =>
+        {
+            _unfinished = null;
+            if (list.Add(page)) Adopt(list, cluster, start, succeeded);
+            else _unfinished = (list, start.Period, stage.Value.State.Cursor);
+        }, cancel);
+    }
+
+    // The list of an older host is right, but the machine's own record may not be. Each retry fetches the changes, and tries the next host.
+    private void Adopt(PeerPages list, string cluster, MachineStage start, Action succeeded)
+    {
+        var problem = list.HasOwnRecord ? null : new NotSupportedException(OlderHost);
+        calls.UpdateFor(start, now => now.Listed(list, cluster).With(MachineStage.Following, problem));
+        if (problem is not null) throw problem;
+        succeeded();
+    }
+}

@@ -1,0 +1,62 @@
+using System.Collections.Immutable;
+using System.Net;
+using System.Text.Json;
+
+namespace Membership.Client;
+
+/// <summary>A machine's own membership of a network, with the network's settings.</summary>
+public sealed class MachineNetwork
+{
+    internal MachineNetwork(JsonElement json)
+    {
+        Network = new(json.GetProperty("network"u8).GetUInt16());
+        Name = json.GetProperty("name"u8).GetString()!;
+        Role = RoleText.TryParse(json.GetProperty("role"u8).GetString(), out var role) ? role : Role.None;
+        Tags = [.. json.GetProperty("tags"u8).EnumerateArray().Select(static tag => tag.GetString()!)];
+        Address = json.TryGetProperty("address"u8, out var address) ? IPAddress.Parse(address.GetString()!) : null;
+        AddressRange = json.TryGetProperty("address_range"u8, out var range) ? IPNetwork.Parse(range.GetString()!) : null;
+        ExpiresAt = json.TryGetProperty("expires_at"u8, out var seconds) ? DateTimeOffset.FromUnixTimeSeconds(seconds.GetInt64()) : null;
+        IsSuspended = json.TryGetProperty("suspended"u8, out _);
+        AwaitsApproval = json.TryGetProperty("awaits_approval"u8, out _);
+        IsTruncated = json.TryGetProperty("values_truncated"u8, out _);
+        var values = json.GetProperty("values"u8).EnumerateObject();
+        Values = values.ToImmutableSortedDictionary(static value => value.Name, static value => value.Value, StringComparer.Ordinal);
+    }
+
+    /// <summary>The network.</summary>
+    public NetworkId Network { get; }
+
+    /// <summary>The network's name.</summary>
+    public string Name { get; }
+
+    /// <summary>The machine's role.</summary>
+    public Role Role { get; }
+
+    /// <summary>The machine's tags.</summary>
+    public ImmutableArray<string> Tags { get; }
+
+    /// <summary>The IP address that <c>MapMembershipMachines</c> has given the machine in this network; null for none.</summary>
+    public IPAddress? Address { get; }
+
+    /// <summary>The range of the network's IP addresses; null if the host allocates none.</summary>
+    public IPNetwork? AddressRange { get; }
+
+    /// <summary>The time at which the membership or the node expires, to the second; null for never. A lease does not count.</summary>
+    public DateTimeOffset? ExpiresAt { get; }
+
+    /// <summary>True while the machine has no access to this network, because it is suspended or <see cref="AwaitsApproval"/>.</summary>
+    public bool IsSuspended { get; }
+
+    /// <summary>True until an admin approves the machine.</summary>
+    public bool AwaitsApproval { get; }
+
+    /// <summary>The network's values that the machine may read, except quiet ones. Text is a JSON string, and so are bytes, in base64.</summary>
+    /// <remarks>It is empty while <see cref="IsSuspended"/>.</remarks>
+    public ImmutableSortedDictionary<string, JsonElement> Values { get; }
+
+    /// <summary>True when values are missing, because those of the machine's networks have more than 160 KiB together.</summary>
+    public bool IsTruncated { get; }
+
+    /// <summary>Returns the name and the address, if there is one.</summary>
+    public override string ToString() => Address is null ? Name : $"{Name} ({Address})";
+}

@@ -1,0 +1,79 @@
+using Membership.Protocol.Requests;
+using Microsoft.Extensions.Logging;
+
+namespace Membership.Client;
+
+/// <summary>Runs the background tasks of a <see cref="MachineClient"/>. Each retries on its own, so that a rejected one cannot hold up the others.</summary>
+internal sealed partial class Retries(MachineClientOptions options, Watched<MachineStage> stage, CancellationToken stop)
+{
+    /// <summary>The key in <see cref="Exception.Data"/> that marks a machine's rejected attempt to become a member.</summary>
+    public const string Denied = "Membership.Denied";
+
+    private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(8);
+
+    // A proxy's maintenance page may ask for hours.
+    private static readonly TimeSpan RetryAfterMax = TimeSpan.FromMinutes(1);
+
+    // Kicked machines keep running, and must not load the hosts more than members do. But without a join key, a person may be waiting after signing in.
+    private TimeSpan DeniedPauseMax => options.JoinKey is null ? TimeSpan.FromSeconds(30) : TimeSpan.FromMinutes(3);
+
+    [LoggerMessage(401, LogLevel.Warning, "The join key was rejected. The machine stays a member on its former terms: {Problem}")]
+    public static partial void LogRejectedKey(ILogger logger, string problem);
+
+    [LoggerMessage(402, LogLevel.Warning, "The saved state {File} is damaged or belongs to another key. The machine starts without it.")]
+    public static partial void LogDiscardedState(ILogger logger, string file);
+
+    /// <summary>A logger can fail, for example on a full disk. There is nowhere to report that.</summary>
+    public static void Log(ILogger? logger, Action<ILogger> write)
+    {
+        try
+        {
+            if (logger is not null) write(logger);
+        }
+        catch (Exception)
+        {
+            // The message is lost.
+        }
+    }
+
+    /// <summary>Calls a function until the client is disposed, with a pause after each failure.</summary>
+    /// <param name="task">The name of the task.</param>
+    /// <param name="matters">Returns false while the application need not see a failure of this task.</param>
+    /// <param name="run">Gets an action that reports a success.</param>
+    public async Task RepeatAsync(string task, Func<MachineStage, bool> matters, Func<Action, Task> run)
+    {
+        var first = new BackOff(PauseMin, PauseMax, options.TimeProvider);
+        var firstAfterDenial = new BackOff(PauseMin, DeniedPauseMax, options.TimeProvider);
+        var (backOff, afterDenial) = (first, firstAfterDenial);
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        while (!stop.IsCancellationRequested)
+        {
+            try
+            {
+                await run(Succeeded).ConfigureAwait(false);
+            }
+            catch (Exception) when (stop.IsCancellationRequested)
+            {
+                return;
+            }
+            catch (Exception e)
+            {
+                stage.Update(now => matters(now) ? now.With(task, e) : now);
+                Log(options.Logger, logger => LogFailure(logger, task, e.Message));
+                var demanded = e.Data[HostRoutes.RetryAfter] as TimeSpan? ?? (e as MembershipRequestException)?.RetryAfter ?? TimeSpan.Zero;
+                if (e.Data.Contains(Denied)) await afterDenial.PauseAsync(stop);
+                else await backOff.PauseAsync(stop, demanded < RetryAfterMax ? demanded : RetryAfterMax);
+            }
+        }
+
+        void Succeeded()
+        {
+            (backOff, afterDenial) = (first, firstAfterDenial);
+            stage.Update(now => now.With(task, failure: null));
+        }
+    }
+
+    [LoggerMessage(400, LogLevel.Warning, "{Task} failed, and will be retried: {Problem}")]
+    private static partial void LogFailure(ILogger logger, string task, string problem);
+}

@@ -1,0 +1,82 @@
+using System.Net;
+using System.Net.Sockets;
+using Membership.Client;
+using Membership.Replication;
+using Membership.Server.Settings;
+using Membership.Web;
+using Microsoft.AspNetCore.Authentication;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Membership.Server.Web;
+
+/// <summary>The routes for machines, which share the ports of the HTTP API.</summary>
+/// <param name="Hosts">The names by which machines reach the server.</param>
+/// <param name="Addresses">The range of the machines' addresses; null for none.</param>
+internal sealed record MachinePlan(IReadOnlyList<string> Hosts, IPNetwork? Addresses)
+{
+    private const string HostsSetting = "machines";
+    private const string AddressesSetting = "machine-addresses";
+
+    /// <summary>Creates the plan from the settings, or returns null when the server has no routes for machines.</summary>
+    /// <exception cref="FormatException">A setting is wrong; the message names it.</exception>
+    public static MachinePlan? Make(IConfiguration settings)
+    {
+        if (settings[HostsSetting] is null && settings[AddressesSetting] is null) return null;
+        string[] hosts = [.. ReplicaSettings.Require(settings, HostsSetting).Split(',', StringSplitOptions.TrimEntries).Select(ReadHost)];
+        if (settings["http"] is null && settings["https"] is null) throw new FormatException($"{HostsSetting}: the routes need a port. Set https or http");
+        return new(hosts, settings[AddressesSetting] is { } range ? ReadRange(range) : new MachineRouteOptions().AddressRange);
+    }
+
+    /// <summary>Adds node signatures to the services of the web server.</summary>
+    /// <param name="web">The services of the web server.</param>
+    /// <param name="program">The services with the registry.</param>
+    public void AddTo(IServiceCollection web, IServiceProvider program)
+    {
+        web.AddSingleton(program.GetRequiredService<MembershipReplica>());
+        web.AddSingleton(program.GetRequiredService<IMembership>());
+        web.AddSingleton(program.GetService<TimeProvider>() ?? TimeProvider.System);
+
+        // AddAuthentication would also add data protection, which writes a key ring to the home folder.
+        // The default names no scheme, because the only one would otherwise check the requests of the HTTP API too.
+        web.AddWebEncoders().AddAuthenticationCore(options => options.DefaultAuthenticateScheme = "none");
+        new AuthenticationBuilder(web).AddNodeSignatures(options =>
+        {
+            foreach (var host in Hosts) options.Hosts.Add(host);
+        });
+    }
+
+    /// <summary>Adds the routes. Signatures cover the host and the scheme, so the headers of a proxy must have been applied before.</summary>
+    public void Map(WebApplication web)
+    {
+        web.UseAuthentication();
+        web.UseAuthorization();
+        web.MapMembershipMachines(new() { AddressRange = Addresses });
+    }
+
+    // Accepts only the spelling that a client sends, because no other could match a request.
+    private static string ReadHost(string text)
+    {
+        var isUrl = Uri.TryCreate($"http://{text}", UriKind.Absolute, out var url);
+        string[] spellings = isUrl ? [url!.Host, $"{url.Host}:{url.Port}"] : [];
+        return spellings.Contains(text, StringComparer.OrdinalIgnoreCase)
+            ? text
+            : throw new FormatException($"{HostsSetting}: '{text}' is not a host name with an optional port, such as vpn.example.com or [2001:db8::1]:8443");
+    }
+
+    private static IPNetwork? ReadRange(string text)
+    {
+        if (text.Equals("none", StringComparison.OrdinalIgnoreCase)) return null;
+        if (!IPNetwork.TryParse(text, out var range))
+            throw new FormatException($"{AddressesSetting}: '{text}' is neither a range, such as 10.8.0.0/16, nor none");
+
+        // The parser reads 10.8/16 as 10.0.0.8/16, and drops the bits after the prefix.
+        var isIPv4 = range.BaseAddress.AddressFamily is AddressFamily.InterNetwork;
+        var isExact = isIPv4 ? text == $"{range}" : range.BaseAddress.Equals(IPAddress.Parse(text.Split('/')[0]));
+        if (!isExact) throw new FormatException($"{AddressesSetting}: '{text}' does not begin with the first address of its range, such as {range}");
+        return range.PrefixLength <= (isIPv4 ? 30 : 126)
+            ? range
+            : throw new FormatException($"{AddressesSetting}: '{text}' is too small, because its first and its last address stay unused");
+    }
+}
