@@ -46,7 +46,10 @@ public sealed class LimitTableTests(SharedReplica shared)
 
             // These routes each take one kind of request. EnrolmentRouteTests, PeerRouteTests and the tests of enrolments below have their limits.
             // The renewal route only checks a signature, so it has the limits of every signed route.
-            .Except([Entrance.Enrolment, nameof(MembershipPeerEndpoints.MapMembershipPeers), nameof(MembershipEnrolmentEndpoints.MapMembershipRenewal)]),
+            .Except([Entrance.Enrolment, nameof(MembershipPeerEndpoints.MapMembershipPeers), nameof(MembershipEnrolmentEndpoints.MapMembershipRenewal)])
+
+            // This call maps those three and further signed routes, whose limits MachineRouteTests has.
+            .Except([nameof(MembershipMachineEndpoints.MapMembershipMachines)]),
     ];
 
     public static TheoryData<string, string> Table()

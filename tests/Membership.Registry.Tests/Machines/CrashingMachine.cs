@@ -11,12 +11,16 @@ internal sealed class CrashingMachine : IAsyncDisposable
     private readonly TestFolder _folders = new();
     private readonly Func<MachineClientOptions> _options;
     private readonly HttpMessageHandler _path;
+    private readonly Action<MachineClient> _started;
     private Run _run;
     private int _runs;
 
-    public CrashingMachine(Func<MachineClientOptions> options, HttpMessageHandler path)
+    /// <param name="options">Returns the options of a run.</param>
+    /// <param name="path">The network.</param>
+    /// <param name="started">What the agent does at each start.</param>
+    public CrashingMachine(Func<MachineClientOptions> options, HttpMessageHandler path, Action<MachineClient> started)
     {
-        (_options, _path) = (options, path);
+        (_options, _path, _started) = (options, path, started);
         _run = new(this, _folders["0"]);
     }
 
@@ -26,8 +30,15 @@ internal sealed class CrashingMachine : IAsyncDisposable
 
     public bool HasCrashed => _run.HasCrashed;
 
+    public bool HasRestarted => _runs > 1;
+
     /// <summary>Plans a crash. Each request has two steps: before it is sent, and after the host has responded.</summary>
-    public void CrashAfter(int steps) => _run.StepsLeft = steps + 1;
+    /// <param name="steps">The steps that still succeed.</param>
+    /// <param name="begin">A call that starts before the first of them, on a run that has not crashed.</param>
+    public async Task CrashAfterAsync(int steps, Action<MachineClient>? begin = null)
+    {
+        while (!_run.TryPlanCrash(steps, begin)) await RestartAsync();
+    }
 
     /// <summary>Crashes now if it has not yet, and starts the next run.</summary>
     /// <param name="change">Changes the folder in between.</param>
@@ -51,6 +62,7 @@ internal sealed class CrashingMachine : IAsyncDisposable
     {
         private readonly Lock _sync = new();
         private readonly HttpMessageInvoker _path;
+        private int _stepsLeft = int.MaxValue;
 
         public Run(CrashingMachine machine, string folder)
         {
@@ -59,6 +71,7 @@ internal sealed class CrashingMachine : IAsyncDisposable
             var options = machine._options();
             options.Handler = this;
             Client = new(folder, options);
+            machine._started(Client);
         }
 
         public MachineClient Client { get; }
@@ -69,7 +82,16 @@ internal sealed class CrashingMachine : IAsyncDisposable
 
         public bool HasCrashed { get; private set; }
 
-        public int StepsLeft { get; set; } = int.MaxValue;
+        public bool TryPlanCrash(int steps, Action<MachineClient>? begin)
+        {
+            lock (_sync)
+            {
+                if (HasCrashed) return false;
+                begin?.Invoke(Client);
+                _stepsLeft = steps + 1;
+                return true;
+            }
+        }
 
         public void Crash()
         {
@@ -101,7 +123,7 @@ internal sealed class CrashingMachine : IAsyncDisposable
         {
             lock (_sync)
             {
-                if (--StepsLeft == 0) Crash();
+                if (--_stepsLeft == 0) Crash();
                 return !HasCrashed;
             }
         }

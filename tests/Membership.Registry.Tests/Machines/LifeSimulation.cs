@@ -77,17 +77,12 @@ public sealed class LifeSimulation : IAsyncLifetime
         if (act is not Act.Approval) await Task.WhenAll(_lives.Select(ApproveAsync));
         await SettleAsync();
 
-        foreach (var (step, life) in _lives.Index())
-        {
-            life.Machine.CrashAfter(step);
-            await BeginAsync(life, act);
-        }
-
-        await Wait.UntilAsync(() => _lives[0].Machine.HasCrashed && _lives[1].Machine.HasCrashed, "the first request");
+        foreach (var (step, life) in _lives.Index()) await BeginAsync(life, act, crashAfter: step);
         await SettleAsync();
 
         var expected = act is Act.Logout ? MachineStatus.Left : MachineStatus.Member;
         Assert.All(_lives, life => Assert.Equal(expected, life.Machine.Client.Current.Status));
+        Assert.All(_lives.Take(2), life => Assert.True(life.Machine.HasRestarted));
     }
 
     private static string TextOf(IEnumerable<KeyValuePair<string, JsonElement>> values) =>
@@ -104,11 +99,7 @@ public sealed class LifeSimulation : IAsyncLifetime
     {
         Uri[] hosts = [.. Enumerable.Range(1, Hosts).Select(port => new Uri($"http://127.0.0.1:{port}/{MachineWorld.AllRoutes}"))];
         for (var i = 0; i < count; i++)
-        {
-            var path = new FaultyPath(World, _faults);
-            _lives.Add(new(new(() => new() { Hosts = hosts, JoinKey = _joinKey, TimeProvider = new MachineTime(World) }, path), path));
-            _lives[^1].Publish();
-        }
+            _lives.Add(new(() => new() { Hosts = hosts, JoinKey = _joinKey, TimeProvider = new MachineTime(World) }, new(World, _faults)));
     }
 
     private async Task PlayAsync(Random random)
@@ -134,18 +125,16 @@ public sealed class LifeSimulation : IAsyncLifetime
                 _faults[random.Next(Hosts)] = random.GetItems(Faults, 1)[0];
                 break;
             case 2 or 3:
-                life.Machine.CrashAfter(random.Next(4));
+                await life.Machine.CrashAfterAsync(random.Next(4));
                 break;
             case 4 or 5 or 6 when member is { IsSuspended: true }:
                 await ApproveAsync(life);
                 break;
             case 7 or 8 when isSettled && member is not null:
-                life.Machine.CrashAfter(random.Next(6));
-                await BeginAsync(life, Act.Rotation);
+                await BeginAsync(life, Act.Rotation, crashAfter: random.Next(6));
                 break;
             case 9 when isSettled && member is not { IsSuspended: true, AwaitsApproval: false }:
-                life.Machine.CrashAfter(random.Next(4));
-                await BeginAsync(life, Act.Logout);
+                await BeginAsync(life, Act.Logout, crashAfter: random.Next(4));
                 break;
             case 10 when isSettled && member is not null:
                 (await Admin.SetMemberSuspendedAsync(Network, member.Node, suspended: true)).Require();
@@ -162,31 +151,26 @@ public sealed class LifeSimulation : IAsyncLifetime
                 break;
             case 14:
                 life.Endpoint = $"{random.Next()}";
-                life.Publish();
+                life.Publish(life.Machine.Client);
                 break;
             case 15 when life.Machine is { HasCrashed: false, Client.Current.Status: MachineStatus.Left }:
-                await life.RestartAsync(folder => File.Delete(Path.Combine(folder, "node.left")));
+                await life.Machine.RestartAsync(folder => File.Delete(Path.Combine(folder, "node.left")));
                 (life.IsLeaving, life.Node, life.Number, life.FormerKey) = (false, null, null, null);
                 break;
         }
     }
 
-    private async Task BeginAsync(Life life, Act act)
+    private async Task BeginAsync(Life life, Act act, int crashAfter)
     {
-        if (act is Act.Approval)
+        await life.Machine.CrashAfterAsync(crashAfter, client =>
         {
-            await ApproveAsync(life);
-            return;
-        }
-
-        if (life.Machine.HasCrashed) await life.RestartAsync();
-        var (key, isRotating) = (life.Machine.Client.PublicKey, File.Exists(Path.Combine(life.Machine.Folder, "node.key.next")));
-        _ = act is Act.Logout ? life.Machine.Client.LeaveAsync() : life.Machine.Client.RotateKeyAsync();
-
-        // A planned crash can come before the call has written anything.
-        if (life.Machine.HasCrashed) await life.RestartAsync();
-        else if (act is Act.Rotation && !isRotating) life.FormerKey = key;
-        if (act is Act.Logout) life.IsLeaving = life.Machine.Client.Current.Status is MachineStatus.Leaving or MachineStatus.Left;
+            // A rotation that is under way may already have its new key.
+            if (act is Act.Rotation && !File.Exists(Path.Combine(life.Machine.Folder, "node.key.next"))) life.FormerKey = client.PublicKey;
+            if (act is Act.Rotation) _ = client.RotateKeyAsync();
+            if (act is Act.Logout) _ = client.LeaveAsync();
+        });
+        life.IsLeaving = act is Act.Logout;
+        if (act is Act.Approval) await ApproveAsync(life);
     }
 
     // The machine may be logging out at this moment.
@@ -211,7 +195,7 @@ public sealed class LifeSimulation : IAsyncLifetime
         await Wait.UntilAsync(() => _lives.TrueForAll(life => life.Path.IsIdle), "the responses");
         foreach (var life in _lives)
         {
-            if (life.Machine.HasCrashed) await life.RestartAsync();
+            if (life.Machine.HasCrashed) await life.Machine.RestartAsync();
             await CheckAsync(life);
         }
     }
@@ -281,11 +265,13 @@ public sealed class LifeSimulation : IAsyncLifetime
     private async Task<string?> FindValueAsync(Scope scope, string name) =>
         await Admin.GetValueAsync(scope, name) is Done<StoredValue> done ? $"{done.Answer.Content}" : null;
 
-    private sealed class Life(CrashingMachine machine, FaultyPath path)
+    private sealed class Life
     {
-        public CrashingMachine Machine => machine;
+        public Life(Func<MachineClientOptions> options, FaultyPath path) => (Path, Machine) = (path, new(options, path, Publish));
 
-        public FaultyPath Path => path;
+        public CrashingMachine Machine { get; }
+
+        public FaultyPath Path { get; }
 
         public HashSet<NodeId> Approved { get; } = [];
 
@@ -302,12 +288,6 @@ public sealed class LifeSimulation : IAsyncLifetime
 
         public bool IsKicked { get; set; }
 
-        public void Publish() => machine.Client.Publish("me/values/endpoint", Endpoint);
-
-        public async Task RestartAsync(Action<string>? change = null)
-        {
-            await machine.RestartAsync(change);
-            Publish();
-        }
+        public void Publish(MachineClient client) => client.Publish("me/values/endpoint", Endpoint);
     }
 }

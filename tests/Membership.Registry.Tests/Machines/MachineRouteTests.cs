@@ -164,6 +164,42 @@ public sealed class MachineRouteTests : IAsyncLifetime, IDisposable
     }
 
     [Theory]
+    [InlineData(100_000, "value_too_large")]
+    [InlineData(2_000_000, "invalid_frame")]
+    public async Task A_published_value_has_the_size_limits_of_values_and_of_signed_requests(int bytes, string code)
+    {
+        await using var machine = await JoinAsync();
+        using var request = new HttpRequestMessage(HttpMethod.Put, "me/values/endpoint") { Headers = { ExpectContinue = true } };
+        request.Content = new StringContent($"\"{new string('x', bytes)}\"", encoding: null, "application/json");
+
+        using var response = await machine.Http.SendAsync(request);
+
+        Assert.Contains($"\"{code}\"", await response.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_machine_that_floods_its_values_is_rate_limited()
+    {
+        await using var machine = await JoinAsync();
+
+        await Wait.ForAsync(
+            async () =>
+            {
+                var statuses = await Task.WhenAll(Enumerable.Range(0, 100).Select(PublishAsync));
+                return statuses.Contains(HttpStatusCode.TooManyRequests);
+            },
+            isLimited => isLimited,
+            "the rate limit");
+
+        async Task<HttpStatusCode> PublishAsync(int number)
+        {
+            using var content = new StringContent($"{number}", encoding: null, "application/json");
+            using var response = await machine.Http.PutAsync("me/values/endpoint", content);
+            return response.StatusCode;
+        }
+    }
+
+    [Theory]
     [InlineData("[]", "invalid_json")]
     [InlineData("{}", "invalid_argument")]
     [InlineData("""{"public_key":"11qYAYKxCrfVS/7TyWQHOg7hcvPapiMlrwIaaPcHURo=","new_key_proof":"AA=="}""", "signature_invalid")]
