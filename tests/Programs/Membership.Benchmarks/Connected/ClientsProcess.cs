@@ -75,9 +75,10 @@ internal static partial class ClientsProcess
 }
 
 /// <summary>The state of a <see cref="ConnectedClient"/> at one moment.</summary>
-internal sealed record ClientState(bool IsCurrent, long CurrentAt, int Port, int Connections, int Handshakes)
+internal sealed record ClientState(bool IsCurrent, long CurrentAt, int Port, int LostPort, int Connections, int Handshakes)
 {
-    public static ClientState Of(ConnectedClient client) => new(client.IsCurrent, client.CurrentAt, client.Port, client.Connections, client.Handshakes);
+    public static ClientState Of(ConnectedClient client) =>
+        new(client.IsCurrent, client.CurrentAt, client.Port, client.LostPort, client.Connections, client.Handshakes);
 
     /// <summary>Returns the seconds from an event until the client was current again; 0 if it stayed current.</summary>
     public double SecondsAfter(long start) => Math.Max(0, Stopwatch.GetElapsedTime(start, CurrentAt).TotalSeconds);

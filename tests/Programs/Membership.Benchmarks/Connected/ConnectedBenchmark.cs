@@ -83,7 +83,7 @@ internal static class ConnectedBenchmark
         var leader = await servers.LeaderAsync();
         var crash = await fleet.RecoverAsync("leader crash", () => FromStartAsync(() => servers.CrashAsync(leader)));
         var handshakes = crash.Handshakes(IsDisplaced);
-        var interrupted = crash.Interrupted(client => !IsDisplaced(client));
+        var interrupted = crash.InterruptedBeside(servers.ClientPorts[leader]);
         Console.WriteLine($"  {crash.Before.Count(IsDisplaced)} displaced clients made {handshakes:0.00} handshakes each. Others interrupted: {interrupted}");
         result.Crashes.Add(crash.Seconds.Percentile(99));
         result.IsOrderly &= interrupted == 0 && handshakes < HandshakesMax;

@@ -37,6 +37,9 @@ internal abstract class ConnectedClient(int index, SslStreamCertificateContext? 
     /// <summary>The port of the server that has the client's watch.</summary>
     public int Port { get; protected set; }
 
+    /// <summary>The port of the server at which the client last stopped being current.</summary>
+    public int LostPort { get; private set; }
+
     /// <summary>The connections that a server's kernel has accepted.</summary>
     public int Connections => Volatile.Read(ref _connections);
 
@@ -50,6 +53,7 @@ internal abstract class ConnectedClient(int index, SslStreamCertificateContext? 
     {
         var now = Stopwatch.GetTimestamp();
         if (isCurrent && !IsCurrent) CurrentAt = now;
+        if (!isCurrent && IsCurrent) LostPort = Port;
         IsCurrent = isCurrent;
         if (peers == _change.Peers) return;
         _change.At = now;

@@ -126,8 +126,9 @@ internal sealed record Recovery(ClientState[] Before, ClientState[] After, long 
     /// <summary>Returns the mean number of handshakes of the clients that were selected before the fault.</summary>
     public double Handshakes(Func<ClientState, bool> selects) => Select(selects).Average(client => client.After.Handshakes - client.Before.Handshakes);
 
-    /// <summary>Counts the selected clients that were not current at some time.</summary>
-    public int Interrupted(Func<ClientState, bool> selects) => Select(selects).Count(client => client.After.CurrentAt != client.Before.CurrentAt);
+    /// <summary>Counts the clients that lost their watch at a server other than this one. A machine can return to that just before its crash.</summary>
+    public int InterruptedBeside(int port) =>
+        Select(client => client.Port != port).Count(client => client.After.CurrentAt != client.Before.CurrentAt && client.After.LostPort != port);
 
     private IEnumerable<(ClientState Before, ClientState After)> Select(Func<ClientState, bool> selects) =>
         Before.Zip(After).Where(client => selects(client.First));
