@@ -11,7 +11,7 @@ public sealed class PackageVersionTests
 {
     [Theory]
     [InlineData(typeof(WriteAheadLog), PackageVersion.Tested)]
-    [InlineData(typeof(MessagePackSerializer), "2.5.307")]
+    [InlineData(typeof(MessagePackSerializer), "2.5.315")]
     public void Package_versions_are_the_tested_ones(Type type, string version)
     {
         var informational = type.Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion;
