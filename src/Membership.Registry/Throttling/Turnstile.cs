@@ -11,11 +11,15 @@ internal sealed class Turnstile : INotifyCompletion, IThreadPoolWorkItem
 {
     private static readonly TimeSpan InOrderMax = TimeSpan.FromSeconds(1);
 
+    // A handshake takes milliseconds of CPU time. One that lasts this long is waiting for something, such as the host's certificate selector.
+    private static readonly TimeSpan CountedMax = TimeSpan.FromMilliseconds(250);
+
     private readonly Lock _sync = new();
     private readonly LinkedList<(Action Resume, long QueuedAt)> _waiting = [];
     private readonly LinkedList<(Action Resume, long QueuedAt)> _ahead = [];
+    private readonly LinkedList<(Action Resume, long StartedAt)> _running = [];
     private bool _isScheduled;
-    private int _running;
+    private bool _looksAgain;
 
     /// <summary>The wait after which a caller only takes its turn to give up; zero if callers never do.</summary>
     /// <remarks>
@@ -24,6 +28,7 @@ internal sealed class Turnstile : INotifyCompletion, IThreadPoolWorkItem
     public TimeSpan WaitMax { get; set; }
 
     /// <summary>The number of turns that may run side by side. Those of <see cref="Ahead"/> don't count, so they may block their threads.</summary>
+    /// <remarks>Any other turn that blocks holds its place for at most half a second.</remarks>
     public int RunningMax { get; init; } = int.MaxValue;
 
     /// <summary>Measures the waits. Clients wait in real time, so only tests replace it.</summary>
@@ -47,21 +52,22 @@ internal sealed class Turnstile : INotifyCompletion, IThreadPoolWorkItem
 
     void IThreadPoolWorkItem.Execute()
     {
-        LinkedListNode<(Action Resume, long QueuedAt)> next;
+        LinkedListNode<(Action Resume, long Since)> next;
         bool counts;
         lock (_sync)
         {
             counts = _ahead.Count == 0;
             next = _ahead.First ?? ChooseWaiting();
             next.List!.Remove(next);
-            if (counts) _running++;
+            next.ValueRef.Since = Time.GetTimestamp();
+            if (counts) _running.AddLast(next);
             _isScheduled = false;
         }
 
         ScheduleNext();
         next.Value.Resume();
         if (!counts) return;
-        lock (_sync) _running--;
+        lock (_sync) next.List?.Remove(next);
         ScheduleNext();
     }
 
@@ -81,12 +87,34 @@ internal sealed class Turnstile : INotifyCompletion, IThreadPoolWorkItem
     {
         lock (_sync)
         {
-            var isReady = _ahead.Count > 0 || (_waiting.Count > 0 && _running < RunningMax);
-            if (_isScheduled || !isReady) return;
+            if (_isScheduled) return;
+            var isReady = _ahead.Count > 0 || (_waiting.Count > 0 && HasFreePlace());
+            if (!isReady) return;
             _isScheduled = true;
         }
 
         Schedule(this);
+    }
+
+    private bool HasFreePlace()
+    {
+        if (_running.Count < RunningMax) return true;
+        if (Time.GetElapsedTime(_running.First!.Value.StartedAt) >= CountedMax)
+        {
+            _running.RemoveFirst();
+            return true;
+        }
+
+        if (!_looksAgain) _ = LookAgainAsync();
+        return false;
+    }
+
+    private async Task LookAgainAsync()
+    {
+        _looksAgain = true;
+        await Task.Delay(CountedMax, Time).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        lock (_sync) _looksAgain = false;
+        ScheduleNext();
     }
 
     internal readonly struct Shortcut(Turnstile turnstile) : INotifyCompletion

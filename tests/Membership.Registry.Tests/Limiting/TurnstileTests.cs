@@ -60,7 +60,7 @@ public sealed class TurnstileTests(SharedReplica shared)
     [Fact]
     public void No_more_handshakes_run_than_the_limit_but_later_steps_pass()
     {
-        var turnstile = new Turnstile { Schedule = _pool.Enqueue, RunningMax = 1 };
+        var turnstile = new Turnstile { Schedule = _pool.Enqueue, Time = _time, RunningMax = 1 };
         var steps = new List<string>();
         turnstile.OnCompleted(() =>
         {
@@ -76,6 +76,27 @@ public sealed class TurnstileTests(SharedReplica shared)
         RunTurn();
 
         Assert.Equal(["a later step", "the first", "the second"], steps);
+    }
+
+    [Fact]
+    public async Task Handshakes_that_block_give_up_their_places()
+    {
+        const int Blocked = 3;
+        var turnstile = new Turnstile { Time = _time, RunningMax = 1 };
+        var release = new TaskCompletionSource();
+        var starts = new ConcurrentQueue<DateTimeOffset>();
+        for (var caller = 0; caller < Blocked; caller++) turnstile.OnCompleted(Block);
+
+        await _time.RunUntilAsync(() => starts.Count == Blocked, TimeSpan.FromMilliseconds(50), "each handshake to begin");
+        release.SetResult();
+
+        Assert.True(starts.Last() - _time.Start >= TimeSpan.FromMilliseconds(500));
+
+        void Block()
+        {
+            starts.Enqueue(_time.GetUtcNow());
+            release.Task.Wait(2 * Wait.Limit);
+        }
     }
 
     [Theory]
