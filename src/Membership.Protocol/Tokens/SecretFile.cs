@@ -7,6 +7,9 @@ internal static class SecretFile
 {
     private const string MountTable = "/proc/self/mounts";
 
+    // ProtectSystem makes folders such as /etc read-only for the service alone, while every other account can still read them.
+    private static bool IsSystemdService => Environment.GetEnvironmentVariable("INVOCATION_ID") is not null;
+
     /// <summary>Fails if every account can read or write a file. Group access and a private parent folder are accepted.</summary>
     /// <remarks>So is a read-only mount, because container tools mount secrets with mode 644 for the container's only account.</remarks>
     /// <exception cref="IOException">The file is open to every account. The message has the command that fixes it.</exception>
@@ -15,9 +18,10 @@ internal static class SecretFile
         if (OperatingSystem.IsWindows() || !File.Exists(path)) return;
         if ((File.GetUnixFileMode(path) & (UnixFileMode.OtherRead | UnixFileMode.OtherWrite)) == 0) return;
         var real = RealPath.Of(path);
-        if (HasPrivateFolder(real) || IsOnReadOnlyMount(real)) return;
+        if (HasPrivateFolder(real)) return;
+        if (!IsSystemdService && IsOnReadOnlyMount(real)) return;
         var quoted = real.Replace("'", @"'\''", StringComparison.Ordinal);
-        throw new IOException($"Every account of this machine can use '{path}'. Run: chmod o= '{quoted}'");
+        throw new IOException($"Every account of this machine can use '{path}'. Give it to the service's account or group, and run: chmod o= '{quoted}'");
     }
 
     [UnsupportedOSPlatform("windows")]
