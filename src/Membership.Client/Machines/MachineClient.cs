@@ -122,7 +122,7 @@ public sealed class MachineClient : IAsyncDisposable
         lock (_running)
         {
             ObjectDisposedException.ThrowIf(_stage.Value.IsDisposed, this);
-            if (!_stage.Value.IsLoggedOut) _folder?.BeginLogout(_options.JoinKey, Current.Cursor);
+            if (!_stage.Value.IsLoggedOut) _folder?.BeginLogout(Current.Cursor);
             _stage.Update(static stage => stage.Leaving());
         }
 

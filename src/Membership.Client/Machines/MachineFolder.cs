@@ -10,6 +10,7 @@ internal sealed class MachineFolder : IDisposable
 {
     private const string Key = "node.key";
     private const string NextKey = "node.key.next";
+    private const string Joined = "node.joined";
     private const string Leaving = "node.leaving";
     private const string Left = "node.left";
     private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
@@ -53,14 +54,25 @@ internal sealed class MachineFolder : IDisposable
         }
 
         if (joinKey is null || !File.Exists(this[Left])) return null;
-        if (HasLeftWith(joinKey)) return new(new() { Status = MachineStatus.Left });
+
+        // A logout empties the state. So a machine with a list has been admitted again since, without a join key.
+        if (HasMark(Left, joinKey) && State.Saved.Cursor is null) return new(new() { Status = MachineStatus.Left });
         File.Delete(this[Left]);
         return null;
     }
 
+    /// <summary>Notes the agent's join key. A logout bars it even in a run without one, such as a command that a person starts by hand.</summary>
+    public void NoteJoinKey(string joinKey)
+    {
+        if (!HasMark(Joined, joinKey)) DurableFile.Replace(this[Joined], MarkOf(joinKey), isPrivate: true);
+    }
+
     /// <summary>Records the intent, so that the next start finishes the logout after a crash.</summary>
-    public void BeginLogout(string? joinKey, string? cursor) =>
-        DurableFile.Replace(this[Leaving], [.. MarkOf(joinKey), .. Encoding.UTF8.GetBytes(cursor ?? "")], isPrivate: true);
+    public void BeginLogout(string? cursor)
+    {
+        var mark = File.Exists(this[Joined]) ? File.ReadAllBytes(this[Joined]) : MarkOf("");
+        DurableFile.Replace(this[Leaving], [.. mark, .. Encoding.UTF8.GetBytes(cursor ?? "")], isPrivate: true);
+    }
 
     public void CancelLogout()
     {
@@ -73,12 +85,12 @@ internal sealed class MachineFolder : IDisposable
     {
         State.Save(static () => new());
         if (File.Exists(this[Leaving])) DurableFile.Rename(this[Leaving], this[Left]);
-        return HasLeftWith(joinKey);
+        return joinKey is null || HasMark(Left, joinKey);
     }
 
     public void Dispose() => _lock.Dispose();
 
-    private static byte[] MarkOf(string? joinKey) => SHA256.HashData(Encoding.UTF8.GetBytes(joinKey ?? ""));
+    private static byte[] MarkOf(string joinKey) => SHA256.HashData(Encoding.UTF8.GetBytes(joinKey));
 
     private static FileStream Lock(string file)
     {
@@ -140,5 +152,5 @@ internal sealed class MachineFolder : IDisposable
         return key;
     }
 
-    private bool HasLeftWith(string? joinKey) => File.Exists(this[Left]) && File.ReadAllBytes(this[Left]).AsSpan().StartsWith(MarkOf(joinKey));
+    private bool HasMark(string file, string joinKey) => File.Exists(this[file]) && File.ReadAllBytes(this[file]).AsSpan().StartsWith(MarkOf(joinKey));
 }

@@ -24,6 +24,7 @@ internal sealed record MachineStart(MachineClientOptions Options, MachineKeys Ke
             var isNew = !File.Exists(folder.State.Path);
             if (!folder.State.TryLoad(keys.Current.PublicKey, keys.Next?.PublicKey))
                 Retries.Log(options.Logger, logger => Retries.LogDiscardedState(logger, folder.State.Path));
+            if (options.JoinKey is { } joinKey) folder.NoteJoinKey(joinKey);
             var stage = folder.ReadLogout(options.JoinKey) ?? MachineStage.Started(isNew ? options.SavedState : folder.State.Saved);
             return new(options, keys, folder, stage with { NextKey = keys.Next });
         }

@@ -43,7 +43,7 @@ public sealed class MachineFolderTests : IDisposable
         await machine.RotateKeyAsync();
         await machine.LeaveAsync();
 
-        Assert.Equal(["node.key", "node.left", "node.lock", "node.state"], Directory.GetFiles(Home).Select(Path.GetFileName).Order());
+        Assert.Equal(["node.joined", "node.key", "node.left", "node.lock", "node.state"], Directory.GetFiles(Home).Select(Path.GetFileName).Order());
         if (OperatingSystem.IsWindows()) return;
         foreach (var file in Directory.GetFiles(Home)) Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(file));
     }
@@ -132,6 +132,32 @@ public sealed class MachineFolderTests : IDisposable
 
         Assert.Equal(expected, (await second.ReadChangesAsync().FirstAsync(state => state.Status is not MachineStatus.Joining)).Status);
         Assert.Equal(joinKey is "another" ? 2 : 1, _host.Count("/enrol"));
+    }
+
+    [Fact]
+    public async Task A_logout_in_a_run_without_the_join_key_bars_that_key_too()
+    {
+        await (await ConnectAsync()).DisposeAsync();
+        await using (var command = Start(joinKey: null))
+        {
+            await command.LeaveAsync();
+            Assert.Equal(MachineStatus.Left, command.Current.Status);
+        }
+
+        await using var service = Start();
+
+        Assert.Equal(MachineStatus.Left, service.Current.Status);
+    }
+
+    [Fact]
+    public async Task A_logout_is_over_once_the_machine_has_been_admitted_again()
+    {
+        await using (var first = await ConnectAsync()) await first.LeaveAsync();
+        await using (var admitted = Start(joinKey: null)) await Wait.UntilAsync(() => admitted.Current.IsCurrent, "the list");
+
+        await using var service = Start();
+
+        Assert.Equal(MachineStatus.Member, service.Current.Status);
     }
 
     [Fact]
