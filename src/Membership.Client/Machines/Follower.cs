@@ -90,7 +90,7 @@ internal sealed class Follower(MachineClientOptions options, HostRoutes routes, 
     private static MembershipRequestException? WithoutKey(Exception failure)
     {
         if (failure is not MembershipRequestException { Code: { } code } || !PeerSource.EndsAccess(code)) return null;
-        return new(Rejection.From(code) with { Detail = "the machine is not a member of any network, and has no JoinKey to enrol with" }, requestId: null);
+        return new(Rejection.From(code) with { Detail = Remedies.NoJoinKey }, requestId: null);
     }
 
     private async Task EnrolAsync()

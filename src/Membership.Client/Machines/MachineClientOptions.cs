@@ -74,7 +74,8 @@ public sealed class MachineClientOptions
         if (!AllowPlaintextTokens && Hosts.FirstOrDefault(host => host is { Scheme: "http", IsLoopback: false }) is { } exposed)
         {
             throw new ArgumentException(
-                $"{HostHandler.TextOf(exposed)} would receive the join key without TLS. Use https://, or set AllowPlaintextTokens on a trusted network.");
+                $"{HostHandler.TextOf(exposed)} would receive the join key without TLS. Use https://. "
+                + "On a trusted network, you can set AllowPlaintextTokens here and Registry:InsecurePlaintext on the hosts instead.");
         }
 
         ArgumentNullException.ThrowIfNull(EnrolmentRoute);

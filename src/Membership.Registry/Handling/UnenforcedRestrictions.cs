@@ -12,7 +12,7 @@ internal static class UnenforcedRestrictions
 
     private static readonly ErrorAnswer Unconfirmed = ErrorAnswer.From(RequestFault.Argument(Field.AuditReason.Name) with
     {
-        Problem = $"must contain '{Confirmation}' (--reason, WithAuditReason), because Pilot's clients enforce neither suspensions nor peer rules",
+        Problem = $"must contain '{Confirmation}' (--reason, WithAuditReason), because Pilot's clients enforce no suspensions, approvals or peer rules",
     });
 
     /// <summary>Returns the error for a restriction that its caller has not confirmed; otherwise null.</summary>
