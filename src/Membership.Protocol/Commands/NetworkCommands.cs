@@ -17,7 +17,8 @@ internal static class NetworkCommands
     /// <summary>The problem of a request whose join token would protect nothing.</summary>
     private static readonly FieldProblem UnusedToken = new(Field.Token.Name, "has no effect under this join rule: set join_rule to token, or send no token");
 
-    private static readonly FieldProblem MissingRule = new(Field.JoinRule.Name, "is required: send token or open, or invite or approval together with enterprise: true");
+    private static readonly FieldProblem MissingRule =
+        new(Field.JoinRule.Name, "is required: send token or open, or invite or approval together with enterprise: true");
 
     /// <summary>The keys of an item of <c>set_rbac_preassignments</c>.</summary>
     internal static readonly KnownKeys PreAssignmentKeys = new([Field.ExternalId.Name, Field.Role.Name], "a pre-assigned role");

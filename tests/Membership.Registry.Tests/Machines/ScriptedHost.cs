@@ -13,7 +13,7 @@ internal sealed class ScriptedHost : HttpMessageHandler
     private Pipe _stream = new();
     private int _pages;
 
-    public FakeTimeProvider Time { get; } = new();
+    public PauseClock Time { get; } = new();
 
     public ConcurrentQueue<(Uri Uri, DateTimeOffset At, string? Cursor, string Headers)> Requests { get; } = [];
 
@@ -50,6 +50,9 @@ internal sealed class ScriptedHost : HttpMessageHandler
         await SendAsync($$"""{"peers":[{"node":1}],"removed":[],"cursor":"{{cursor}}"{{lease}}{{own}}}""");
         return cursor;
     }
+
+    /// <summary>Closes the stream, as a proxy may.</summary>
+    public async Task CloseAsync() => await _stream.Writer.CompleteAsync();
 
     public async Task SendAsync(string page) => await _stream.Writer.WriteAsync(Encoding.UTF8.GetBytes($"data: {page}\n\n"));
 

@@ -1,0 +1,30 @@
+using System.Collections.Concurrent;
+
+namespace Membership.Registry.Tests.Machines;
+
+/// <summary>A fake clock that can skip exactly one pause between retries, so that it never runs ahead of the client.</summary>
+internal sealed class PauseClock : FakeTimeProvider
+{
+    // The wait before a return to the preferred host is longer.
+    private static readonly TimeSpan PauseMax = TimeSpan.FromMinutes(2);
+
+    private readonly ConcurrentQueue<TimeSpan> _pauses = [];
+
+    /// <summary>Waits until the client pauses, and ends that pause.</summary>
+    /// <returns>The pause's length in seconds.</returns>
+    public async Task<double> SkipPauseAsync()
+    {
+        var pause = TimeSpan.Zero;
+        await Wait.UntilAsync(() => _pauses.TryDequeue(out pause), "a pause");
+        Advance(pause);
+        return pause.TotalSeconds;
+    }
+
+    // The state of a delay's timer is its task, and that of a timeout is its token source.
+    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+    {
+        var timer = base.CreateTimer(callback, state, dueTime, period);
+        if (state is Task && dueTime < PauseMax) _pauses.Enqueue(dueTime);
+        return timer;
+    }
+}
