@@ -92,8 +92,10 @@ public sealed class JoinTests(RunningCluster cluster)
         var (network, _) = await cluster.CreateAsync();
         foreach (var options in new[] { "", " --uses unlimited --expires never" }) (await cluster.RunAsync($"join-key create {network}{options}")).Succeeded();
         (await cluster.RunAsync($"join-key create {network} --uses 0")).Failed(ExitCode.WrongArgument, "wrong_argument");
-        (await cluster.RunAsync($"join-key create {network} --enrols --node-lifetime 1d --uses 5")).Failed(ExitCode.Refused, "invalid_argument");
-        (await cluster.RunAsync($"join-key create {network} --enrols --node-lifetime 1d --expires 90d")).Failed(ExitCode.Refused, "invalid_argument");
+
+        // The CLI must reject these itself, because a 1.1.0 replica accepts them.
+        (await cluster.RunAsync($"join-key create {network} --enrols --node-lifetime 1d --uses 5")).Failed(ExitCode.WrongArgument, "wrong_argument");
+        (await cluster.RunAsync($"join-key create {network} --enrols --node-lifetime 1d --expires 90d")).Failed(ExitCode.WrongArgument, "wrong_argument");
 
         var keys = (await cluster.Client.ListJoinKeysAsync(network)).Require();
         Assert.Equal([(0u, null), (1u, TimeSpan.FromDays(90))], keys.Select(key => (key.Uses, key.ExpiresAt - key.CreatedAt)).Order());
