@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs every command of the operator's pages, as it stands there, on four machines: network namespaces with an address, a data folder and a home
-# each. Needs root, and the programs as `dotnet build` leaves them. The first argument is the program RegistryReplica of the last release, from which the
+# each. Needs root, jq, and the programs as `dotnet build` leaves them. The first argument is the program RegistryReplica of the last release, from which the
 # cluster is upgraded. Without it, the script skips that chapter and ends with 77. MEMBERSHIP_TOOL names another build of the tool; the native one starts much
 # faster.
 set -u -o pipefail
@@ -256,18 +256,37 @@ move_all() {
   look_at a b c && healthy && has_ops
 }
 
+# Compares the first two columns of what each command of the review prints with an argument.
+review_finds() {
+  local number=0 expected found
+  for expected in "$@"; do
+    number=$((number + 1))
+    found=$(on a "$(block "Review existing networks and keys" $number)" | cut -f 1,2 | xargs) || return 1
+    [[ $found =~ ^$expected$ ]] || { echo "Command $number of the review found '$found', not '$expected'."; return 1; }
+  done
+}
+
+# Network 2 is open, has a key without limits, and passes from its owner to a plain member.
+use_old_defaults() {
+  on a 'membership node register --public-key W8ILsx+V7DDARHlA472vO1cy8ryzSJRLzRY61rxqXfQ=
+    membership network create old --owner 1 --join-rule open --enterprise false
+    membership join-key create ops && membership join-key create old --uses unlimited --expires never
+    membership member join old 2 && membership member leave old 1 --yes' >"$work/fill" 2>&1 || { cat "$work/fill"; return 1; }
+}
+
 upgrade() {
   stop a b c || return 1
   for name in a b c; do
     rm -rf "$work/$name/disk/"*
     PROGRAM=$former MORE=--bootstrap start "$name" ops "$(members a b c)" || return 1
   done
-  healthy && fill && has_ops || return 1
+  healthy && fill && use_old_defaults && has_ops || return 1
   for name in c b a; do stop "$name" && start "$name" ops "$(members a b c)" && healthy && has_ops || return 1; done
 }
 
 step "Install" install
 step "Fill it" fill
+step "Review a new cluster" review_finds "" "" "1 1" ""
 step "Make certificates" make_certificates
 step "Renew certificates" renew
 step "Back up" on a "$(block "Back up" 1)"
@@ -289,3 +308,4 @@ all_commands_ran() {
 step "Every command of the pages ran" all_commands_ran
 [ -f "$former" ] || cannot "there is no program of a former release for the upgrade"
 step "Upgrade" upgrade
+step "Review the upgraded cluster" review_finds "2 old" "2 [0-9]+" "1 1 2 2" "2 2"

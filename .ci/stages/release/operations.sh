@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154
 # The native programs, the operator's manual, and the pods of the Kubernetes manifest.
 
-require gcc curl openssl chromium fc-list=fontconfig ip=iproute2 dnsmasq=dnsmasq-base
+require gcc curl jq openssl chromium fc-list=fontconfig ip=iproute2 dnsmasq=dnsmasq-base
 [ -f /usr/include/stdio.h ] || require libc6-dev
 command -v gcc >/dev/null || command -v clang >/dev/null || { echo "The native programs need a C compiler." >&2; exit 1; }
 
