@@ -24,6 +24,16 @@ build_release() {
   compile_release build "$release_folder/source/samples/RegistryReplica" -o "${release_program%/*}" && touch "$release_folder/built"
 }
 
+# Builds this checkout's Membership.UpgradeHost with the release's library, next to the release's replica.
+build_release_host() {
+  local project=tests/Programs/Membership.UpgradeHost
+  [ -d "$release_folder/source" ] || extract_release || return
+  rm -rf "${release_folder:?}/source/$project"
+  mkdir "$release_folder/source/$project"
+  cp "$project"/*.cs "$project"/*.csproj "$release_folder/source/$project"
+  compile_release build "$release_folder/source/$project" -o "${release_program%/*}"
+}
+
 # Builds the release's packages, unless they are built.
 pack_release() {
   [ ! -f "$release_folder/packed" ] || return 0
