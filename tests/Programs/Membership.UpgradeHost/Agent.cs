@@ -11,20 +11,27 @@ namespace Membership.UpgradeHost;
 internal sealed class Agent : IAsyncDisposable
 {
     private static readonly TimeSpan PublicationInterval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RenewalInterval = TimeSpan.FromSeconds(5);
 
+    private readonly Lock _gate = new();
+    private readonly string _name;
     private readonly string _stateFile;
     private readonly NodeKey _key;
     private readonly MachineClient _client;
     private readonly Task _reporting;
+    private MachineState? _reportedState;
+    private string? _reportedLine;
     private int _publications;
 
     private Agent(string name, string joinKey, string folder, Uri[] hosts)
     {
+        _name = name;
         _stateFile = Path.Combine(folder, $"{name}.json");
         _key = NodeKey.FromSeed(SHA256.HashData(Encoding.UTF8.GetBytes(name)));
         var saved = File.Exists(_stateFile) ? MachineState.FromJson(File.ReadAllText(_stateFile)) : null;
-        _client = new(_key, new() { Hosts = hosts, JoinKey = joinKey, SavedState = saved, RenewalIntervalMax = TimeSpan.FromSeconds(5) });
-        _reporting = ReportAsync(name);
+        lock (_gate)
+            _client = new(_key, new() { Hosts = hosts, JoinKey = joinKey, SavedState = saved, RenewalIntervalMax = RenewalInterval, IdOfPeer = ReadId });
+        _reporting = ReportChangesAsync();
     }
 
     /// <summary>Obeys the input lines <c>start NAME JOIN_KEY</c> and <c>round NUMBER</c>. At the end of the input, the machines save their states.</summary>
@@ -39,10 +46,7 @@ internal sealed class Agent : IAsyncDisposable
             if (await Task.WhenAny(input, Task.Delay(PublicationInterval)) != input) continue;
             if (await input is not { } line) break;
             var words = line.Split(' ');
-
-            // Each machine prefers another host, so that every restart interrupts some streams.
-            var first = agents.Count % hosts.Length;
-            if (words is ["start", var name, var joinKey]) agents.Add(new(name, joinKey, folder, [.. hosts[first..], .. hosts[..first]]));
+            if (words is ["start", var name, var joinKey]) agents.Add(new(name, joinKey, folder, hosts));
             else round = words[1];
             input = Task.Run(Console.ReadLine);
         }
@@ -64,22 +68,35 @@ internal sealed class Agent : IAsyncDisposable
 
     private void Publish(string round) => _client.Publish("me/endpoint", $"{round}/{++_publications}");
 
-    private async Task ReportAsync(string name)
+    // ReadChangesAsync can skip a state. A dropped peer cannot return without this call, so no drop goes unreported.
+    private NodeId ReadId(JsonElement peer)
     {
-        var last = "";
-        await foreach (var state in _client.ReadChangesAsync())
+        Report();
+        return new(peer.GetProperty("node").GetUInt32());
+    }
+
+    private async Task ReportChangesAsync()
+    {
+        await foreach (var _ in _client.ReadChangesAsync()) Report();
+    }
+
+    private void Report()
+    {
+        lock (_gate)
         {
+            var state = _client.Current;
+            if (ReferenceEquals(state, _reportedState)) return;
             var line = JsonSerializer.Serialize(new
             {
-                Name = name,
+                Name = _name,
                 Node = state.Node?.Value,
                 state.IsCurrent,
                 Failure = state.Failure?.Message,
                 Round = state.Peers.Values.Select(RoundOf).DefaultIfEmpty().Min(),
                 Peers = state.Peers.Keys.Select(peer => peer.Value),
             });
-            if (line != last) Console.WriteLine(line);
-            last = line;
+            if (line != _reportedLine) Console.WriteLine(line);
+            (_reportedState, _reportedLine) = (state, line);
         }
     }
 }
