@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
 using Membership.Client;
+using Membership.Queries;
 using Xunit;
 
 namespace Membership.Cluster.Tests.Processes;
@@ -58,6 +59,12 @@ internal sealed class AgentFleet(ProcessCluster cluster, string[] hosts, IMember
         var registered = await admin.EnumerateNodesAsync(network).Where(member => member.Node != owner).Select(member => member.Node.Value).ToListAsync();
         Assert.Equal(Members.Select(name => _nodes[name]).Order(), registered.Order());
     }
+
+    /// <summary>Waits until every member has renewed its lease under state version 14, the first to record that.</summary>
+    public Task WaitForRenewalsAsync() => Wait.ForAsync(
+        async () => await admin.EnumerateNodesAsync(NodeSelection.All).Where(node => node.RenewedAt is not null).Select(node => node.Node.Value).ToListAsync(),
+        renewed => Members.All(name => renewed.Contains(_nodes[name])),
+        "every lease to be renewed");
 
     public async Task StopAsync()
     {

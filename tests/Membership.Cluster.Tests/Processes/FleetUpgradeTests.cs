@@ -18,7 +18,7 @@ public sealed class FleetUpgradeTests(ITestOutputHelper output)
     private static readonly string Current = ChildProcess.Built(Program);
     private static readonly string[] Hold = ["--hold-state-version", $"{VersionProbe.FormerVersion}"];
 
-    // The test lasts longer than a lease, and a busy machine does not stall for that long.
+    // A stall that outlasts this lease fails the test anyway.
     private static readonly NewJoinKey FleetKey = new() { Enrols = true, Uses = NewJoinKey.Unlimited, Expiry = Expiry.Never, NodeLifetime = Wait.Limit };
 
     [Trait("Category", "Slow")]
@@ -64,6 +64,7 @@ public sealed class FleetUpgradeTests(ITestOutputHelper output)
             async () => await admin.EnumerateNodesAsync(network).FirstOrDefaultAsync(member => member.AwaitsApproval), found => found is not null, "a request");
         (await admin.SetMemberSuspendedAsync(network, waiting!.Node, false)).Require();
         await CheckAsync("the state version upgrade");
+        await fleet.WaitForRenewalsAsync();
 
         await fleet.RunAsync(Current);
         await CheckAsync("the upgrade of the agents");
