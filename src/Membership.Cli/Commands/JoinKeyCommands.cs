@@ -123,8 +123,6 @@ internal static class JoinKeyCommands
     {
         if (context.Get(RequiresApproval) && !context.Get(Enrols))
             throw ToolException.WrongArgument($"only a key that enrols can require approval, add {Enrols.Name}");
-
-        // A 1.1.0 replica would read the missing limits as none.
         if (context.Get(NodeLifetime) is not null && (context.Get(Uses) is null || context.Get(End) is null))
             throw ToolException.WrongArgument($"a machine whose lease lapses can return only with a valid key, so set both {Uses.Name} and {End.Name}");
         var key = new NewJoinKey

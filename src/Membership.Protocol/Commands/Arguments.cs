@@ -17,6 +17,8 @@ internal static class Arguments
         Seconds(Required(key).MemberLifetime);
         Seconds(key.NodeLifetime);
         if (key.Uses == 0) throw new ArgumentOutOfRangeException(nameof(key), "A join key needs at least one use. For any number, use NewJoinKey.Unlimited.");
+        if (key.NodeLifetime is not null && (key.Uses is null || key.Expiry.IsImplied))
+            throw new ArgumentException("A NodeLifetime needs Uses and Expiry, because a lapsed machine returns only with a valid key.", nameof(key));
         return key with { Tags = [.. key.Tags] };
     }
 

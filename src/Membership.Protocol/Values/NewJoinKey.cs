@@ -51,13 +51,6 @@ public sealed record NewJoinKey
     [SuppressMessage("Design", "CA1044", Justification = "Without a getter, serializers and the reflection binder skip it.")]
     public IConfigurationSection ExpirySetting { set => Expiry = Setting.Read(value, TextTypeConverter.ParseExpiry) ?? Expiry; }
 
-    // The defaults are sent too, because a 1.1.0 replica reads a missing limit as none. A key with a node lifetime has no defaults.
-    internal Expiry? SentExpiry => Expiry.IsImplied && NodeLifetime is not null ? null : Expiry;
-
-    internal uint? SentUses => Uses switch
-    {
-        Unlimited => 0,
-        null when NodeLifetime is null => CreateJoinKey.DefaultUses,
-        _ => Uses,
-    };
+    // The default is sent too, because a 1.1.0 replica reads a missing limit as none.
+    internal uint? SentUses => Uses == Unlimited ? 0 : Uses ?? CreateJoinKey.DefaultUses;
 }

@@ -49,9 +49,8 @@ public sealed class JoinKeyLimitTests : IAsyncLifetime
         var leasing = new NewJoinKey { Enrols = true, NodeLifetime = Lease };
         foreach (var key in new[] { leasing, leasing with { Uses = 5 }, leasing with { Expiry = Expiry.Never } })
         {
-            var rejected = Assert.IsType<Rejected<CreatedJoinKey>>(await _entries[entry].CreateJoinKeyAsync(_network, key));
-            Assert.Equal((Code.InvalidArgument, "node_lifetime_s"), (rejected.Code, rejected.Field));
-            Assert.Equal(Code.InvalidArgument, (await _entries[entry].RunTransactionAsync(new Transaction().CreateJoinKey(_network, key))).Code);
+            await Assert.ThrowsAsync<ArgumentException>(async () => (await _entries[entry].CreateJoinKeyAsync(_network, key)).Require());
+            Assert.Throws<ArgumentException>(() => new Transaction().CreateJoinKey(_network, key));
         }
 
         Assert.Empty(await TakeLimitsAsync());
@@ -77,6 +76,12 @@ public sealed class JoinKeyLimitTests : IAsyncLifetime
             Assert.Equal("ok", await _entries.AskAsync(entry, "create_join_key", all));
             Assert.Equal("ok", await _entries.AskAsync(entry, "run_transaction", $$""" "steps":[{"type":"create_join_key",{{all}}}] """));
             Assert.Equal([(uses, days), (uses, days)], await TakeLimitsAsync());
+        }
+
+        foreach (var limit in new[] { "uses", "expires_in_s" })
+        {
+            var members = $""" "network_id":{_network},"enrols":true,"node_lifetime_s":3600,"{limit}":0 """;
+            Assert.StartsWith("invalid_argument", await _entries.AskAsync(entry, "create_join_key", members), StringComparison.Ordinal);
         }
     }
 
