@@ -14,4 +14,13 @@ internal static partial class GoldenStory
             Admin(56, new TransferOwnership(Ops, NodeId.Nobody) { ToRegistry = true }),
             Admin(57, new EnrolNode(Key(45), Ops, 10, Verifier(4).Mac))),
     ];
+
+    /// <summary>The entry after <see cref="RegistryOwner"/> that leaves a machine waiting for approval, and a removal without keys.</summary>
+    public static byte[] Approval => Entry(
+        13_000,
+        Admin(58, Permissive.JoinKey(Ops, 20, Verifier(5)) with { Enrols = true, RequiresApproval = true }),
+        Admin(59, new EnrolNode(Key(46), Ops, 20, Verifier(5).Mac)),
+        Admin(60, new RegisterNode(Key(47))),
+        Admin(61, new SetMember(Ops, new(14), Role.Member)),
+        Admin(62, new KickMember(Ops, new(14))));
 }

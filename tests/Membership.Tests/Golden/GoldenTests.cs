@@ -47,6 +47,11 @@ public sealed class GoldenTests
             .. GoldenStory.LogOfVersion8, Founding, .. GoldenStory.Enrolment, .. GoldenStory.RememberedMachines, .. GoldenStory.Removals,
             .. GoldenStory.KeptExpiries, .. GoldenStory.RegistryOwner,
         ],
+        ["story.version14.approval"] =
+        [
+            .. GoldenStory.LogOfVersion8, Founding, .. GoldenStory.Enrolment, .. GoldenStory.RememberedMachines, .. GoldenStory.Removals,
+            .. GoldenStory.KeptExpiries, .. GoldenStory.RegistryOwner, GoldenStory.Approval,
+        ],
     };
 
     public static TheoryData<string> StoryNames => [.. Stories.Keys];
@@ -319,6 +324,14 @@ public sealed class GoldenTests
         var state = SnapshotReader.Read(new MemoryStream(GoldenFile.Read("story.version14.snapshot")));
         Assert.Equal(2, state.Networks().Count(network => network.IsOwnedByRegistry));
         Assert.Equal(state.ClusterTime, state.RenewedAt(new(12)));
+    }
+
+    [Fact]
+    public void The_story_of_approval_has_a_waiting_member_and_a_removal_without_keys()
+    {
+        var tables = SnapshotReader.Read(new MemoryStream(GoldenFile.Read("story.version14.approval.snapshot"))).Tables;
+        Assert.True(tables.OnlyAwaitsApproval(new(1), new(13)));
+        Assert.Equal(1, tables.Joins.KeylessPairs.Count);
     }
 
     [Fact]

@@ -41,6 +41,20 @@ public sealed class OwnerViolationTests
     [Fact]
     public void An_empty_network_without_an_owner_fails() => AssertOwners(0, Play(version: 13, AnnDeparts).State);
 
+    [Fact]
+    public void The_invariants_allow_no_owner_only_in_an_empty_network_before_version_14()
+    {
+        var (former, empty) = (Play(version: 13, BobJoins).State, Play(AnnDeparts).State);
+        MembershipState[] damaged =
+        [
+            Damage(former, draft => SetRole(draft, Ann, Role.Admin)),
+            Damage(empty, draft => draft.PutNetwork(draft.GetNetwork(Ops) with { IsOwnedByRegistry = false })),
+        ];
+
+        Assert.Empty(Invariants.Check(Play(version: 13, AnnDeparts).State));
+        Assert.All(damaged, state => Assert.Contains(Invariants.Check(state), violation => violation.StartsWith("I1:", StringComparison.Ordinal)));
+    }
+
     [Theory]
     [MemberData(nameof(AccidentNames))]
     public void An_owner_that_was_neither_chosen_nor_an_eligible_admin_fails(string owner)
