@@ -40,6 +40,7 @@ public sealed class MachineFolderTests : IDisposable
         await using var machine = await ConnectAsync();
         Assert.Equal(key.PublicKey, machine.PublicKey);
         Assert.Equal(key.Sign("text"u8), machine.Sign("text"u8));
+        if (!OperatingSystem.IsWindows()) Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(KeyFile));
         await machine.RotateKeyAsync();
         await machine.LeaveAsync();
 

@@ -259,7 +259,9 @@ public sealed class MachinePaceTests : IDisposable
         [
             new() { Hosts = [], JoinKey = "key" },
             new() { Hosts = [new("localhost:80")], JoinKey = "key" },
+            new() { Hosts = [new("https://a.invalid"), new("ftp://b.invalid")], JoinKey = "key" },
             new() { Hosts = [new("http://localhost")], JoinKey = "key", RenewalIntervalMax = TimeSpan.Zero },
+            new() { Hosts = [new("http://localhost")], JoinKey = "key", RenewalIntervalMax = TimeSpan.FromDays(2) },
         ];
         Assert.All(invalid, options => Assert.ThrowsAny<ArgumentException>(() => new MachineClient(_key, options)));
     }

@@ -74,6 +74,86 @@ public sealed class MachinePathTests : IDisposable
         }
     }
 
+    // "." is the name itself, and a number is an index into its addresses.
+    [Theory]
+    [InlineData("timeout timeout timeout timeout", "1 2 . 1")]
+    [InlineData("closed refused rejected", ". . .")]
+    [InlineData("timeout closed refused rejected", "1 1 2 .")]
+    public async Task Only_a_failure_that_the_address_may_have_caused_leads_to_the_next(string failures, string expected)
+    {
+        var options = _host.Options();
+        options.LookUp = (_, _) => Task.FromResult(Addresses);
+        var path = new HostPath(new($"https://{Name}/"), options);
+        var choices = new List<string>();
+        foreach (var failure in failures.Split(' '))
+        {
+            using HttpRequestMessage failed = new(HttpMethod.Get, path.Url), next = new(HttpMethod.Get, path.Url);
+            await path.DirectAsync(failed, CancellationToken.None);
+            path.Failed(failed, failure switch
+            {
+                "timeout" => new OperationCanceledException(),
+                "closed" => new IOException(),
+                "refused" => new HttpRequestException(HttpRequestError.ConnectionError),
+                _ => new MembershipRequestException(Rejection.From(Code.SignatureInvalid), requestId: null),
+            });
+            await path.DirectAsync(next, CancellationToken.None);
+            choices.Add(IPAddress.TryParse(next.RequestUri!.IdnHost, out var address) ? $"{Array.IndexOf(Addresses, address)}" : ".");
+            Assert.Equal(Name, next.Headers.Host ?? next.RequestUri.Host);
+        }
+
+        Assert.Equal(expected, string.Join(' ', choices));
+    }
+
+    [Theory]
+    [InlineData(""","enrolledIn":3,"machine":{"networks":[{"network":2,"name":"n","role":"member","tags":[],"values":{}}]}""", "/3/peers")]
+    [InlineData(""","machine":{"networks":[{"network":2,"name":"n","role":"member","tags":[],"values":{}}]}""", "/2/peers")]
+    [InlineData("", "/9/peers")]
+    public async Task A_route_names_the_network_of_the_enrolment_or_else_of_the_own_record_or_else_of_the_key(string fields, string path)
+    {
+        _host.IsSilent = _ => true;
+        var options = _host.Options($"https://{Name}");
+        (options.PeersRoute, options.JoinKey) = ("{network}/peers", $"mjk_9_1_{new string('0', 32)}");
+        options.SavedState = MachineState.FromJson($$"""{"cursor":"saved"{{fields}}}""");
+        await using var machine = new MachineClient(_key, options);
+
+        await Wait.UntilAsync(() => _host.Count(path) == 1, "the stream");
+    }
+
+    [Fact]
+    public async Task An_older_host_that_cannot_name_the_node_of_a_route_is_reported()
+    {
+        _host.IsOlder = true;
+        var options = _host.Options($"https://{Name}");
+        options.PeersRoute = "{node}/peers";
+        await using var machine = new MachineClient(_key, options);
+
+        Assert.IsType<NotSupportedException>(await Wait.ForAsync(() => machine.Current.Failure, "the failure"));
+    }
+
+    [Fact]
+    public async Task The_default_handler_follows_no_redirect_and_keeps_no_cookie()
+    {
+        var builder = WebApplication.CreateEmptyBuilder(new());
+        builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
+        await using var proxy = builder.Build();
+        var cookies = 0;
+        proxy.Run(http =>
+        {
+            Interlocked.Add(ref cookies, http.Request.Cookies.Count);
+            http.Response.Cookies.Append("sticky", "a");
+            http.Response.Redirect("/login");
+            return Task.CompletedTask;
+        });
+        await proxy.StartAsync();
+        await using var machine = new MachineClient(_key, new() { Hosts = [new(proxy.Urls.Single())], JoinKey = "key" });
+
+        var failure = await Wait.ForAsync(() => machine.Current.Failure, "the redirect");
+        using var response = await machine.Http.GetAsync("own");
+
+        Assert.Contains("/enrol responded with 302", failure.Message, StringComparison.Ordinal);
+        Assert.Equal(("/own", 0), (response.RequestMessage!.RequestUri!.AbsolutePath, cookies));
+    }
+
     [Fact]
     public async Task Silent_name_servers_do_not_block_a_name_that_only_a_proxy_resolves()
     {

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Http.Json;
 using Membership.Client;
 using Membership.Protocol.Signing;
 using Membership.Registry.Tests.Handlers;
@@ -56,6 +57,37 @@ public sealed class MachineRetryTests : IDisposable
         }
     }
 
+    // The host's clock is a year ahead of the machine's.
+    [Theory]
+    [InlineData(true, "rate_limited")]
+    [InlineData(false, "rate_limited")]
+    [InlineData(true, null)]
+    public async Task Retry_After_counts_as_a_date_or_a_delay_and_with_or_without_a_code(bool isDate, string? code)
+    {
+        var (now, delay) = (_host.Time.GetUtcNow().AddYears(1), TimeSpan.FromSeconds(7));
+        _host.Reject = _ =>
+        {
+            var response = ScriptedHost.Coded(HttpStatusCode.TooManyRequests, code);
+            (response.Headers.Date, response.Headers.RetryAfter) = (now, isDate ? new(now + delay) : new(delay));
+            return response;
+        };
+        await using var machine = Start();
+
+        Assert.Equal(7, await _host.Time.SkipPauseAsync());
+    }
+
+    [Fact]
+    public async Task A_rejected_proof_is_not_sent_again_at_once_for_the_same_cluster()
+    {
+        _host.Reject = _ => new(HttpStatusCode.Unauthorized) { Content = JsonContent.Create(new { code = "signature_invalid", detail = "why", field = 5 }) };
+        await using var machine = Start();
+
+        var failure = await Wait.ForAsync(() => machine.Current.Failure, "the rejection");
+
+        Assert.Equal(1, _host.Count(Enrolment));
+        Assert.Contains("why", failure.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_list_resets_the_long_backoff_of_a_denied_machine()
     {
@@ -106,6 +138,8 @@ public sealed class MachineRetryTests : IDisposable
     [InlineData("unknown code", true)]
     [InlineData("proxy", true)]
     [InlineData("page", true)]
+    [InlineData("XHTML page", true)]
+    [InlineData("no cluster", true)]
     [InlineData("timeout", true)]
     [InlineData("oversized", true)]
     public async Task It_avoids_pooled_connections_for_two_minutes_after_one_has_proved_useless(string fault, bool avoids)
@@ -117,9 +151,11 @@ public sealed class MachineRetryTests : IDisposable
             "broken" => throw new IOException(),
             "unknown code" => ScriptedHost.Coded(HttpStatusCode.BadRequest, "OfSomeGateway"),
             "proxy" => new(HttpStatusCode.BadGateway),
-            "page" => new() { Content = new StringContent("<p>", encoding: null, "text/html"), Headers = { { HostRoutes.ClusterHeader, "" } } },
+            "page" => Success(new StringContent("<p>", encoding: null, "text/html")),
+            "XHTML page" => Success(new StringContent("<p/>", encoding: null, "application/xhtml+xml")),
+            "no cluster" => new() { Content = new StringContent("OK") },
             "timeout" => throw new TaskCanceledException(),
-            _ => new() { Content = new ByteArrayContent(new byte[HostHandler.ResponseBytesMax + 1]), Headers = { { HostRoutes.ClusterHeader, "" } } },
+            _ => Success(new ByteArrayContent(new byte[HostHandler.ResponseBytesMax + 1])),
         };
         await using var machine = new MachineClient(_key, _host.Options("https://a.invalid"));
 
@@ -131,6 +167,8 @@ public sealed class MachineRetryTests : IDisposable
             await PassAsync(machine, seconds: 20);
             Assert.Equal(avoids && step < 6, await IsNextConnectionNewAsync());
         }
+
+        static HttpResponseMessage Success(HttpContent content) => new() { Content = content, Headers = { { HostRoutes.ClusterHeader, "" } } };
 
         async Task<bool> IsNextConnectionNewAsync()
         {
@@ -208,6 +246,24 @@ public sealed class MachineRetryTests : IDisposable
         await _host.CloseAsync();
 
         Assert.IsType<IOException>(await Wait.ForAsync(() => machine.Current.Failure, "the end of the stream"));
+    }
+
+    [Fact]
+    public async Task A_late_rejection_from_before_a_new_enrolment_does_not_end_the_access()
+    {
+        using var keys = new MachineKeys(_key, folder: null);
+        var options = _host.Options("https://a.invalid");
+        using var hosts = new HostHandler(keys, options);
+        var former = MachineStage.Started(new() { Cursor = "former" });
+        var stage = new Watched<MachineStage>(MachineStage.Started(new() { Cursor = "present" }));
+        var calls = new SignedCalls(keys, new(options, hosts), stage, CancellationToken.None);
+        var unknown = new MembershipRequestException(Rejection.From(Code.UnknownSigner), requestId: null);
+
+        await Assert.ThrowsAsync<MembershipRequestException>(() => calls.SendAsNodeAsync(former, _ => throw unknown));
+        Assert.True(stage.Value.HasNode);
+
+        await Assert.ThrowsAsync<MembershipRequestException>(() => calls.SendAsNodeAsync(stage.Value, _ => throw unknown));
+        Assert.False(stage.Value.HasNode);
     }
 
     private MachineClient Start(string? joinKey = "key", MachineState? saved = null)

@@ -246,6 +246,23 @@ public sealed class MachineRouteTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_machine_without_peers_sees_each_decision_about_it_and_its_expiry()
+    {
+        await using var machine = Start((await Admin.CreateJoinKeyAsync(_network, new() { Enrols = true, RequiresApproval = true })).Require().Key);
+        var node = (await SeeAsync(machine, state => state is { IsCurrent: true, Status: MachineStatus.AwaitingApproval })).Node!.Value;
+
+        foreach (var isSuspended in new[] { true, false, true, false })
+        {
+            (await Admin.SetMemberSuspendedAsync(_network, node, isSuspended)).Require();
+            await SeeAsync(machine, state => state.Status == (isSuspended ? MachineStatus.Suspended : MachineStatus.Member));
+        }
+
+        var end = DateTimeOffset.FromUnixTimeSeconds(_cluster.Time.GetUtcNow().AddDays(1).ToUnixTimeSeconds());
+        (await Admin.SetMemberExpiryAsync(_network, node, end)).Require();
+        await SeeAsync(machine, state => state.Networks[0].ExpiresAt == end);
+    }
+
+    [Fact]
     public async Task Advancing_a_test_cluster_expires_only_machines_that_are_not_connected()
     {
         var terms = new NewJoinKey { Enrols = true, Uses = 2, Expiry = Expiry.Never, NodeLifetime = TimeSpan.FromDays(1) };

@@ -76,6 +76,7 @@ public sealed class MachineStageTests
             Member.Rejected(Rejected(Code.NotAMember)).Enrolled(Response(), Cluster, 2),
         ];
 
+        Assert.Equal(0, MachineStage.Started(new() { Cursor = "saved" }).Listed(List(Active), Cluster).Generation);
         Assert.All(kept, stage => Assert.Equal(Member.Generation, stage.Generation));
         Assert.All(lost, stage => Assert.Equal(Member.Generation + 1, stage.Generation));
     }
@@ -117,6 +118,14 @@ public sealed class MachineStageTests
         Assert.Equal(ends ? MachineStatus.Joining : MachineStatus.Member, stage.State.Status);
         Assert.Equal((ends, ends, ends), (stage.Period != Member.Period, !stage.HasNode, stage.State.Failure is not null));
         Assert.Equal((Member.State.Node, Member.State.EnrolledIn), (stage.State.Node, stage.State.EnrolledIn));
+    }
+
+    [Fact]
+    public void The_stream_of_a_machine_without_a_node_does_not_hide_why_its_enrolment_failed()
+    {
+        var denial = Rejected(Code.JoinTokenInvalid);
+
+        Assert.Same(denial, Fresh.With(MachineStage.Following, denial).Rejected(Rejected(Code.UnknownSigner)).State.Failure);
     }
 
     [Fact]
