@@ -254,6 +254,30 @@ public sealed class MachineFolderTests : IDisposable
         Assert.Equal(state, OpenState().Saved);
     }
 
+    [Fact]
+    public void Each_change_of_the_peers_is_saved_and_a_damaged_last_record_gives_the_state_before_it()
+    {
+        const int Peers = 3;
+        var subsets = Enumerable.Range(0, 1 << Peers).Select(Subset).ToList();
+        var file = OpenState();
+        foreach (var (before, after) in subsets.SelectMany(before => subsets.Select(after => (before, after))))
+        {
+            file.Save(() => before);
+            file.Save(() => after);
+            Assert.Equal(after, OpenState().Saved);
+        }
+
+        file.Save(() => subsets[0]);
+        File.WriteAllBytes(StatePath, [.. File.ReadAllBytes(StatePath)[..^1], 0]);
+        Assert.Equal(subsets[^1], OpenState().Saved);
+
+        static MachineState Subset(int bits)
+        {
+            var all = StateOf(Peers);
+            return all with { Peers = all.Peers.RemoveRange(all.Peers.Keys.Where((_, index) => (bits & (1 << index)) == 0)) };
+        }
+    }
+
     private static MachineState StateOf(int peers) => new()
     {
         Cursor = "first",

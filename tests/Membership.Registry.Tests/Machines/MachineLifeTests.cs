@@ -37,6 +37,41 @@ public sealed class MachineLifeTests : IDisposable
     }
 
     [Fact]
+    public async Task A_change_of_the_own_record_alone_is_saved_without_a_disposal()
+    {
+        await using var machine = await ConnectAsync();
+        await WaitForSaveAsync();
+
+        await _host.SendAsync("""{"peers":[],"removed":[],"self":5,"cursor":"last"}""");
+        await Wait.UntilAsync(() => machine.Current.Cursor == "last", "the page");
+
+        await WaitForSaveAsync();
+
+        Task WaitForSaveAsync()
+        {
+            var file = new StateFile(Path.Combine(_folder["agent"], "node.state"));
+            return _host.Time.RunUntilAsync(
+                () => file.TryLoad(machine.PublicKey, next: null) && file.Saved == machine.Current, TimeSpan.FromMilliseconds(5), "the save");
+        }
+    }
+
+    // The enrolment could otherwise register the machine after its logout.
+    [Fact]
+    public async Task A_logout_waits_for_an_enrolment_that_is_under_way()
+    {
+        _host.IsSilent = request => request.RequestUri!.AbsolutePath == "/enrol";
+        await using var machine = Start();
+        await Wait.UntilAsync(() => _host.Count("/enrol") == 1, "the enrolment");
+
+        var leaving = machine.LeaveAsync();
+        _host.Time.Advance(TimeSpan.FromSeconds(19));
+        await _host.Time.RunUntilEndedAsync(leaving, TimeSpan.FromMilliseconds(5));
+
+        Assert.True(_host.Requests.Single(request => request.Uri.AbsolutePath == Logout).At >= _host.Time.Start.AddSeconds(20));
+        Assert.Equal((1, MachineStatus.Left), (_host.Count("/enrol"), machine.Current.Status));
+    }
+
+    [Fact]
     public async Task The_application_s_saved_state_counts_until_the_folder_has_its_own()
     {
         _host.IsSilent = _ => true;

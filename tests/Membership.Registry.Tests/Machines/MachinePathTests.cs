@@ -120,6 +120,21 @@ public sealed class MachinePathTests : IDisposable
     }
 
     [Fact]
+    public async Task A_failed_lookup_leaves_the_name_to_the_handler_and_a_working_path_needs_none()
+    {
+        var lookUps = 0;
+        _host.Reject = _ => _host.Requests.Count == 1 ? new(HttpStatusCode.BadGateway) : null;
+        var options = _host.Options($"https://{Name}");
+        options.LookUp = (_, _) => throw new SocketException((int)SocketError.HostNotFound, $"{Interlocked.Increment(ref lookUps)}");
+        await using var machine = new MachineClient(_key, options);
+
+        await _host.Time.SkipPauseAsync();
+
+        await Wait.UntilAsync(() => machine.Current.IsCurrent, "the list");
+        Assert.Equal((1, Name), (lookUps, _host.StreamHost));
+    }
+
+    [Fact]
     public async Task An_older_host_that_cannot_name_the_node_of_a_route_is_reported()
     {
         _host.IsOlder = true;
@@ -128,6 +143,7 @@ public sealed class MachinePathTests : IDisposable
         await using var machine = new MachineClient(_key, options);
 
         Assert.IsType<NotSupportedException>(await Wait.ForAsync(() => machine.Current.Failure, "the failure"));
+        Assert.All(_host.Requests, request => Assert.Equal("/enrol", request.Uri.AbsolutePath));
     }
 
     [Fact]

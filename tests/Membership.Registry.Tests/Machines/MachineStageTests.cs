@@ -56,6 +56,7 @@ public sealed class MachineStageTests
         var due = Restarted.Listed(List(Active), Cluster);
 
         Assert.Equal(JoinKeyStep.Unconfirmed, Restarted.Rejected(Rejected(Code.Unavailable)).JoinKey);
+        Assert.Equal(JoinKeyStep.Unconfirmed, Restarted.Rejected(Rejected(Code.OutcomeUnknown)).JoinKey);
         Assert.Equal(JoinKeyStep.Due, Restarted.Rejected(Rejected(Code.RoleRequired)).JoinKey);
         Assert.Equal(JoinKeyStep.Due, Restarted.Rejected(Forbidden()).JoinKey);
         Assert.Equal(JoinKeyStep.Due, due.JoinKey);
@@ -101,6 +102,14 @@ public sealed class MachineStageTests
     [InlineData(false, Suspended, WithoutAddress + ""","address":"10.0.0.1" """)]
     public void Only_a_newly_active_membership_without_an_address_asks_for_a_renewal(bool renews, string before, params string[] after) =>
         Assert.Equal(renews, Member.Listed(List(before), Cluster).Listed(List(after), Cluster).RenewedAt is null);
+
+    [Fact]
+    public void A_membership_that_stays_without_an_address_asks_for_no_more_renewals()
+    {
+        var renewed = Member.Listed(List(Active, WithoutAddress), Cluster) with { RenewedAt = 2 };
+
+        Assert.Equal(2, renewed.Listed(List(Suspended, WithoutAddress), Cluster).RenewedAt);
+    }
 
     [Theory]
     [InlineData(Code.NotAMember, true)]
