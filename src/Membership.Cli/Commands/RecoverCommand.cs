@@ -72,6 +72,7 @@ internal static class RecoverCommand
     private static Fields FieldsOf(Survivor? survivor) => new()
     {
         { "former_cluster", survivor?.ClusterId },
+        { "former_revision", survivor?.Replay.State.Revision },
         { "former_digest", survivor?.Replay.State.Digest },
         { "former_snapshot", survivor?.Replay.Snapshot },
         { "former_last_index", survivor?.Log.LastIndex },

@@ -42,7 +42,8 @@ public sealed class LostQuorumTests(ITestOutputHelper output)
         (await Tool.RunAsync(recover)).Failed(ExitCode.NotConfirmed, "not_confirmed");
         var recovered = (await Tool.RunAsync([.. recover, "--yes", "-o", "json"])).Document();
         output.WriteLine($"{recovered}");
-        var held = recovered.GetProperty("revision").GetUInt64();
+        var held = recovered.GetProperty("former_revision").GetUInt64();
+        Assert.InRange(held, settled.Values.Max(done => done.Revision), recovered.GetProperty("revision").GetUInt64() - 1);
         Assert.Equal(("old", survivor), (recovered.GetProperty("former_cluster").GetString(), recovered.GetProperty("replica").GetString()));
         Assert.True(File.Exists(Path.Combine(recovered.GetProperty("aside").GetString()!, "meta")));
 
