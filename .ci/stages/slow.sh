@@ -14,5 +14,5 @@ command -v promtool >/dev/null || (cd artifacts/promtool && apt_get download pro
 compile build
 
 # The load of many tests takes all processor time that it gets, so more classes at once would only make each of them longer.
-step "slow tier" tests --no-build --filter "Category=Slow&FullyQualifiedName!~SimulatorTests&FullyQualifiedName!~RollingUpgradeTests" \
+step "slow tier" tests --no-build --filter "Category=Slow&FullyQualifiedName!~SimulatorTests&FullyQualifiedName!~UpgradeTests" \
   -- xUnit.MaxParallelThreads=2
