@@ -12,6 +12,9 @@ public sealed class RedirectedPromptTests
     private const string Ci = "CI=true GITHUB_ACTIONS=true TF_BUILD=true CI_SERVER=yes";
     private const string Reported = "{ TOOL; echo \"exit $?\" >/dev/tty; }";
 
+    // A restore asks only about the seed file of a recovery.
+    private const string SeedRestore = "snapshot restore SEED --data EMPTY --cluster-id next --replica-id b --replicas REPLICAS";
+
     // Without a terminal, these proceed.
     private static readonly string[] Unattended = ["member suspend 1 2", "node suspend 2", "network peer-rules 1 --nobody"];
 
@@ -23,15 +26,12 @@ public sealed class RedirectedPromptTests
     ];
 
     private static readonly string[] Offline =
-    [
-        "recover --force-new-cluster --data DATA --cluster-id next", "import PILOT --out PLAN --secret-file SECRET",
-        "snapshot restore BACKUP --data EMPTY --cluster-id prompts --replica-id a --replicas REPLICAS",
-    ];
+        ["recover --force-new-cluster --data DATA --cluster-id next", "import PILOT --out PLAN --secret-file SECRET"];
 
     [Fact]
     public void The_lists_have_every_command_that_asks() => Assert.All(
         CommandList.All.Where(command => command.Command.Options.Contains(CommonOptions.Yes)),
-        command => Assert.Contains(Online.Concat(Offline), words => words.StartsWith(command.Path, StringComparison.Ordinal)));
+        command => Assert.Contains(Online.Concat(Offline).Append(SeedRestore), words => words.StartsWith(command.Path, StringComparison.Ordinal)));
 
     [Trait("Category", "Slow")]
     [FactNeeding(Needs.Linux, "script")]
@@ -69,6 +69,9 @@ public sealed class RedirectedPromptTests
 
         await replicas.StopAllAsync();
         foreach (var words in Offline) await CheckAsync(words, []);
+        string[] recovery = ["--force-new-cluster", "--data", paths["DATA"], "--cluster-id", "next", "--replicas", paths["REPLICAS"], "--yes"];
+        (await Tool.RunAsync(["recover", .. recovery])).Succeeded();
+        await CheckAsync(SeedRestore, []);
 
         async Task CheckAsync(string words, string[] more)
         {
@@ -99,13 +102,13 @@ public sealed class RedirectedPromptTests
 
     private static async Task<Dictionary<string, string>> PrepareFilesAsync(ProcessCluster replicas)
     {
-        var paths = "PLAN BACKUP EMPTY PILOT".Split(' ').ToDictionary(name => name, name => Path.Combine(replicas.Folder, name));
+        var paths = "PLAN EMPTY PILOT".Split(' ').ToDictionary(name => name, name => Path.Combine(replicas.Folder, name));
         paths["SECRET"] = replicas.SecretFile;
         paths["DATA"] = replicas.DataOf("a");
-        paths["REPLICAS"] = replicas.ListOf("a");
+        paths["SEED"] = Path.Combine(paths["DATA"], "seed.snapshot");
+        paths["REPLICAS"] = $"{replicas.ListOf("a")},{ReplicaPorts.Take().EntryOf("b")},{ReplicaPorts.Take().EntryOf("c")}";
         await File.WriteAllTextAsync(paths["PLAN"], """{"networks":[{"name":"ops","description":"new"}]}""");
         await File.WriteAllTextAsync(paths["PILOT"], """{"version":1,"next_node":1,"next_net":1,"nodes":{},"networks":{}}""");
-        (await replicas.RunAsync("snapshot", "save", paths["BACKUP"])).Succeeded();
 
         // Only the last step of a secret rotation asks.
         (await Tool.RunAsync("secret", "add", replicas.SecretFile)).Succeeded();
