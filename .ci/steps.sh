@@ -37,9 +37,11 @@ require() {
   [ "${#packages[@]}" = 0 ] || apt_get install --no-install-recommends "${packages[@]}" || echo "Not installed: ${packages[*]}"
 }
 
+# Stages that run side by side take turns, because apt fails when its lists are locked.
 apt_get() {
   command -v apt-get >/dev/null && [ "$(id -u)" = 0 ] &&
-    { timeout 120 apt-get update -q && DEBIAN_FRONTEND=noninteractive timeout 600 apt-get -q -y "$@"; } >/dev/null </dev/null
+    { flock -w 900 9 && timeout 120 apt-get update -q 9<&- && DEBIAN_FRONTEND=noninteractive timeout 600 apt-get -q -y "$@" 9<&-; } \
+      >/dev/null </dev/null 9</var/lib/apt
 }
 
 # Puts the oldest Caddy that the manual allows on the PATH. Debian's package is too old.
