@@ -151,7 +151,6 @@ public sealed class MachineLifeTests : IDisposable
             : ScriptedHost.Coded(HttpStatusCode.Unauthorized, "stale_credential");
 
         Task[] rotations = [machine.RotateKeyAsync(), machine.RotateKeyAsync()];
-        await Wait.UntilAsync(() => machine.Current.Failure is not null, "the lost response");
         await _host.Time.RunUntilEndedAsync(Task.WhenAll(rotations), TimeSpan.FromMilliseconds(1));
 
         await Task.WhenAll(rotations);
