@@ -85,6 +85,7 @@ public sealed class ArchivedKeyTests : IDisposable
         var story = new CommandStory(HandlersOf(group, secret).CreateClient(), signs: false);
         await story.ChangeAsync();
         await story.ChangeMoreAsync();
+        await story.FinishAsync();
 
         // The records so far go into a snapshot, and the remaining changes stay in the log.
         var padding = new SetValue(Scope.Cluster, "note", new string('x', 1000));
@@ -117,6 +118,7 @@ public sealed class ArchivedKeyTests : IDisposable
             var story = new CommandStory(client, signs) { Includes = revisions.ContainsKey };
             await story.ChangeAsync();
             await story.ChangeMoreAsync();
+            await story.FinishAsync();
             foreach (var (key, mutation) in Proposed) story.Revisions.Add(key, (await group["r1"].ProposeOnceAsync(key, mutation, Actor.Admin())).Revision);
             Assert.Equal(revisions, story.Revisions);
         }

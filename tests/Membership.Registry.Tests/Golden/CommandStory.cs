@@ -7,7 +7,7 @@ namespace Membership.Registry.Tests.Golden;
 
 /// <summary>
 /// Calls every command with success, and leaves every kind of record in the state. Each change has its name as its idempotency key. The golden rows and the
-/// archived folders of releases come from these calls. So never change a call, and add new changes to <see cref="ChangeMoreAsync"/>.
+/// archived folders of releases come from these calls. So never change a call, and add new calls to the end of <see cref="FinishAsync"/>.
 /// </summary>
 /// <param name="admin">The client of an admin.</param>
 /// <param name="signs">True when nodes sign their requests; false when they are actors.</param>
@@ -24,7 +24,7 @@ internal sealed class CommandStory(MembershipClient admin, bool signs)
     private static readonly NetworkId Plain = new(1), Garden = new(2), Short = new(3);
     private static readonly RuleSet Rules = new(3, new("24h", 86_400_000_000_000), 1, 2, PruneBy.Age, FillHow.Random, new("1h", 3_600_000_000_000));
     private static readonly NewJoinKey UnlimitedKey = new() { Uses = NewJoinKey.Unlimited, Expiry = Expiry.Never };
-    private static readonly NodeKey[] Keys = [.. Enumerable.Range(0, 8).Select(i => NodeKey.FromSeed(Enumerable.Repeat((byte)i, 32).ToArray()))];
+    private static readonly NodeKey[] Keys = [.. Enumerable.Range(0, 9).Select(i => NodeKey.FromSeed(Enumerable.Repeat((byte)i, 32).ToArray()))];
 
     /// <summary>The time of the story.</summary>
     public static DateTimeOffset Time { get; } = new(2026, 1, 2, 3, 4, 5, TimeSpan.Zero);
@@ -102,7 +102,7 @@ internal sealed class CommandStory(MembershipClient admin, bool signs)
         await AskAsync("cluster_transfer", c => c.TransferLeadershipAsync(replica));
     }
 
-    /// <summary>Makes the changes of later releases. They come last, because the answers to queries have revisions.</summary>
+    /// <summary>Makes the changes of later releases. They come after <see cref="AskAsync()"/>, because the answers to queries have revisions.</summary>
     public async Task ChangeMoreAsync()
     {
         var key = await ChangeAsync(
@@ -130,6 +130,16 @@ internal sealed class CommandStory(MembershipClient admin, bool signs)
         await AskAsync("get_member_role.suspended", c => c.GetMemberRoleAsync(Garden, Dave));
         await AskAsync("get_node.suspended", c => c.GetNodeAsync(Dave));
         await WatchAsync("watch_peers.self", c => c.WatchPeersAsync(new(Bob) { Network = Garden, Values = ["address"], IncludeSelf = true }));
+    }
+
+    /// <summary>Makes the calls from state version 14 on, after <see cref="AskMoreAsync"/>.</summary>
+    public async Task FinishAsync()
+    {
+        var fleet = (await ChangeAsync("create_network.registry", c => c.CreateNetworkAsync(new NewNetwork { Name = "fleet" })))?.Network ?? default;
+        await ChangeAsync("transfer_ownership.registry", c => c.TransferOwnershipToRegistryAsync(Garden));
+        var key = await ChangeAsync("create_join_key.approval", c => c.CreateJoinKeyAsync(fleet, UnlimitedKey with { Enrols = true, RequiresApproval = true }));
+        await ChangeAsync("enrol_node.approval", c => c.EnrolNodeAsync(Keys[8], key!.Key));
+        await ChangeAsync("kick_member.without_key", c => c.KickMemberAsync(Garden, Alice));
     }
 
     private static NewNetwork OpenNetwork(string name) => new() { Creator = Alice, Name = name, JoinRule = JoinRule.Open, Enterprise = false };

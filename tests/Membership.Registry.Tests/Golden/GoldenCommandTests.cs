@@ -11,7 +11,7 @@ namespace Membership.Registry.Tests.Golden;
 public sealed class GoldenCommandTests
 {
     // These requests name a join key, whose id is random. ArchivedKeyTests covers their hashes.
-    private static readonly string[] WithJoinKey = ["revoke_join_key", "join_with_key", "enrol_node"];
+    private static readonly string[] WithJoinKey = ["revoke_join_key", "join_with_key", "enrol_node", "enrol_node.approval"];
 
     // Only in state version 11 does a member inherit the expiry of its inviter's node.
     private static readonly string[] Withdrawn = ["list_nodes answer.nodes[2].expires_at", "list_nodes answer.nodes[2].temporary"];

@@ -49,6 +49,7 @@ internal static class StoryRecording
         await story.OperateAsync(leader.Id, leader.RaftAddress, leader.PeerAddress);
         await story.ChangeMoreAsync();
         await story.AskMoreAsync();
+        await story.FinishAsync();
 
         Assert.Empty(RequestParser.Types.Except(exchanges.Values.Select(exchange => exchange.Request.Type)));
         return [.. exchanges.Values];
