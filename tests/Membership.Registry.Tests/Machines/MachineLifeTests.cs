@@ -55,6 +55,22 @@ public sealed class MachineLifeTests : IDisposable
         }
     }
 
+    [Fact]
+    public async Task A_burst_of_changes_is_saved_once_after_a_second()
+    {
+        await using var machine = await ConnectAsync();
+        var file = new StateFile(Path.Combine(_folder["agent"], "node.state"));
+        await Wait.UntilAsync(() => File.Exists(file.Path), "the first save");
+        var saved = await File.ReadAllBytesAsync(file.Path);
+
+        for (var node = 2; node <= 20; node++) await _host.SendAsync($$"""{"peers":[{"node":{{node}}}],"removed":[],"cursor":"{{node}}"}""");
+        await Wait.UntilAsync(() => machine.Current.Cursor == "20", "the pages");
+
+        Assert.Equal(saved, await File.ReadAllBytesAsync(file.Path));
+        Assert.Equal(1, await _host.Time.SkipPauseAsync());
+        await Wait.UntilAsync(() => file.TryLoad(machine.PublicKey, next: null) && file.Saved.Peers.Count == 20, "the second save");
+    }
+
     // The enrolment could otherwise register the machine after its logout.
     [Fact]
     public async Task A_logout_waits_for_an_enrolment_that_is_under_way()

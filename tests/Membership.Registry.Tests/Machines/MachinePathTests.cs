@@ -301,6 +301,8 @@ public sealed class MachinePathTests : IDisposable
         _host.Reject = _ => null;
         await PassUntilAsync(() => _host.StreamHost == home, "the return");
         Assert.Equal(3, _host.Count("/peers"));
+        Assert.All(_host.Time.LongDelays, delay => Assert.InRange(delay.TotalMinutes, 2.5, 5));
+        Assert.True(_host.Time.LongDelays.Distinct().Count() > 1, "Without jitter, a whole fleet would return at once.");
 
         // A page after each step keeps the stream alive. One can get lost while the stream moves.
         async Task PassUntilAsync(Func<bool> condition, string what)

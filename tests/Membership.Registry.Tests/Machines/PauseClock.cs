@@ -10,6 +10,9 @@ internal sealed class PauseClock : FakeTimeProvider
 
     private readonly ConcurrentQueue<TimeSpan> _pauses = [];
 
+    /// <summary>The delays that are too long to be pauses between retries.</summary>
+    public ConcurrentQueue<TimeSpan> LongDelays { get; } = [];
+
     /// <summary>Waits until the client pauses, and ends that pause.</summary>
     /// <returns>The pause's length in seconds.</returns>
     public async Task<double> SkipPauseAsync()
@@ -24,7 +27,7 @@ internal sealed class PauseClock : FakeTimeProvider
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
         var timer = base.CreateTimer(callback, state, dueTime, period);
-        if (state is Task && dueTime < PauseMax) _pauses.Enqueue(dueTime);
+        if (state is Task) (dueTime < PauseMax ? _pauses : LongDelays).Enqueue(dueTime);
         return timer;
     }
 }
