@@ -240,6 +240,22 @@ public sealed class MachinePathTests : IDisposable
         Assert.Contains("Accept: text/event-stream", _host.Requests.ElementAt(1).Headers, StringComparison.Ordinal);
     }
 
+    // .NET 11 nests a certificate error one level deeper than .NET 10.
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task A_failure_names_its_cause_however_deeply_that_is_nested(int depth)
+    {
+        var cause = Enumerable.Range(0, depth).Aggregate(new IOException("The cause."), (inner, _) => new("See inner exception.", inner));
+        _host.Reject = _ => throw new HttpRequestException(HttpRequestError.SecureConnectionError, "See inner exception.", cause);
+        await using var machine = new MachineClient(_key, _host.Options($"https://{Name}"));
+
+        await Wait.UntilAsync(() => machine.Current.Failure is not null, "the failure");
+
+        Assert.Equal($"The request to https://{Name}/enrol failed: The cause.", machine.Current.Failure!.Message);
+    }
+
     [Theory]
     [InlineData("https://user:secret@b.invalid/login?token=secret", "https://b.invalid/login")]
     [InlineData("/login", "https://a.invalid/login")]
