@@ -26,10 +26,19 @@ internal sealed class StretchMonitor(ReplicaCluster cluster, DurableLog log, Pro
     {
         if (options.Reader) return;
 
-        // An idle replica would not notice that its disk has recovered.
+        // The limit for the age must not grow with the timeouts. Otherwise an old answer would count in every second look, and lower them again.
+        var disks = answers.Where(answer => AgeOf(answer) <= Progress.PatienceMin && answer.Report.Vitals is not null)
+            .Select(answer => (Id: answer.Status.ReplicaId, Vitals: answer.Report.Vitals!)).ToList();
+
+        // While the other voters may be a majority without the slow disks, this leader must not stay in office by waiting for those.
+        var isReplaceable = cluster.IsElected && cluster.Members.Count - 1 - disks.Count(disk => NeedsStretch(disk.Vitals)) > cluster.Members.Count / 2;
+        var unreported = isReplaceable ? AssumeUnreportedDisks(disks.Select(disk => disk.Id)) : [];
         var own = progress.Own;
-        var (needed, flush) = (_rule.NeededFor(TimeSpan.FromMilliseconds(own.FlushMs)), FindMajorityFlush(own, answers));
-        if (needed > 1 && log.Flushes.IsOutdated) log.MeasureDisk();
+        var flush = FindMajorityFlush([own, .. disks.Select(disk => disk.Vitals), .. unreported]);
+        progress.SlowVoters = isReplaceable ? [.. disks.Where(disk => FindSlowWriteMs(FlushOf(disk.Vitals), flush) is not null).Select(disk => disk.Id)] : [];
+
+        // An idle replica would not notice that its disk has recovered.
+        if (NeedsStretch(own) && log.Flushes.IsOutdated) log.MeasureDisk();
         SlowWriteMs = FindSlowWriteMs(log.Flushes.Usual, flush);
         SustainedSlowWriteMs = FindSlowWriteMs(log.Flushes.Sustained, flush);
 
@@ -50,6 +59,14 @@ internal sealed class StretchMonitor(ReplicaCluster cluster, DurableLog log, Pro
         else if (_rule.Stretch > _rule.ForDisks) logger.TimeoutsGrow(_rule.Stretch, (long)ThreadPoolMonitor.Shared.Delay.TotalMilliseconds);
         cluster.Stretch = _rule.Stretch;
     }
+
+    private static TimeSpan FlushOf(Vitals disk) => TimeSpan.FromMilliseconds(disk.FlushMs);
+
+    private bool NeedsStretch(Vitals disk) => _rule.NeededFor(FlushOf(disk)) > 1;
+
+    // A voter that responds to Raft in time does not delay commits, even if its reports are lost.
+    private IEnumerable<Vitals> AssumeUnreportedDisks(IEnumerable<string> reported) =>
+        progress.FindResponsive(TimeSpan.FromMilliseconds(options.ElectionTimeoutMinMs)).Except(reported).Select(_ => new Vitals(0, 0));
 
     // Returns the pauses since the last look. They take no time on another clock than the system's.
     private TimeSpan TakePause()
@@ -73,10 +90,8 @@ internal sealed class StretchMonitor(ReplicaCluster cluster, DurableLog log, Pro
 
     // Returns the usual time of a write on the slowest disk of the fastest majority. Without a majority, the fastest known disk counts. A disk that hangs
     // still reports the time of its old writes, so it comes last.
-    private TimeSpan FindMajorityFlush(Vitals own, List<PeerAnswer> answers)
+    private TimeSpan FindMajorityFlush(List<Vitals> all)
     {
-        // The limit for the age must not grow with the timeouts. Otherwise an old answer would count in every second look, and lower them again.
-        List<Vitals> all = [own, .. answers.Where(answer => AgeOf(answer) <= Progress.PatienceMin).Select(answer => answer.Report.Vitals).OfType<Vitals>()];
         var majority = cluster.Members.Count / 2 + 1;
         var fastest = all.OrderBy(vitals => long.Max(vitals.FlushMs, vitals.WritingMs)).Take(all.Count < majority ? 1 : majority);
         return TimeSpan.FromMilliseconds(fastest.Max(vitals => vitals.FlushMs));

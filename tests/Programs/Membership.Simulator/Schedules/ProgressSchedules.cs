@@ -25,6 +25,7 @@ internal static class ProgressSchedules
         new("a leader with two different majorities gives way", SplitMajoritiesAsync),
         new("a leader that applies nothing gives way", HoldApplyingAsync),
         new("a leader with a much slower disk gives way", SlowDiskAsync),
+        new("a leader gives way when its callers are a majority only with a slow disk", NeedSlowCallerAsync),
         new("large changes commit beside frozen followers", stage => CommitBesideSilentAsync(stage, machine => machine.Life!.Process.Pause())),
         new("large changes commit beside followers with slow disks", stage => CommitBesideSilentAsync(stage, machine => machine.SlowDiskBy(ElectionTimeout))),
         new("a leader gives way when its only callers get no entries", StarveCallerAsync),
@@ -70,6 +71,16 @@ internal static class ProgressSchedules
 
         await RequireSuccessorAsync(stage, leader, "link");
         foreach (var follower in followers) await ProposeBallastAsync(follower, 5_000);
+    }
+
+    private static async Task NeedSlowCallerAsync(Stage stage)
+    {
+        var (leader, followers) = await stage.FoundAsync(5);
+        followers[0].SlowDiskBy(2 * ElectionTimeout);
+        foreach (var follower in followers[1..3]) stage.Cut(leader, follower, Traffic.Peers);
+        stage.TimeoutsToWait = 20;
+        await stage.RepeatAsync(async () => !(await stage.ProposeAsync(leader, "load")).IsOk || !Leads(leader), "the load ends");
+        await stage.UntilAsync(() => stage.HasLogged(leader, GivesWay), "the leader gives way");
     }
 
     private static async Task SplitMajoritiesAsync(Stage stage)

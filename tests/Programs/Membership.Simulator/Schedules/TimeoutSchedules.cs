@@ -51,6 +51,9 @@ internal static class TimeoutSchedules
     {
         var (leader, followers) = await stage.FoundAsync(3);
         var term = TermOf(leader);
+
+        // A pre-vote that the follower has won in the first election still counts as a failing election for a few timeouts.
+        await stage.KeepLeaderAsync(leader, term, timeouts: 4);
         stage.Cut(leader, followers[0], Traffic.Raft);
         await stage.KeepAsync(() => StretchOf(followers[0]) == 1 && Leads(leader) && TermOf(stage.Voters) == term, "timeouts and leader stay", timeouts: 35);
         Require(stage.HasAsked(followers[0]), "the follower has stood");
