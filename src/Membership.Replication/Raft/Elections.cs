@@ -71,7 +71,7 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
     public void OnPolled(List<PeerAnswer> answers)
     {
         if (_afterLeading is not { } rest) return;
-        var voting = answers.FindAll(answer => answer.Status is { IsVoter: true, Fault: null, IsDiskPaused: false });
+        var voting = answers.FindAll(answer => answer.Status.CanVote);
         var couldElectAt = voting.Count > cluster.Members.Count / 2 ? cluster.Clock.GetTimestamp() : rest.CouldElectAt;
         var expecting = voting.Where(answer => answer.Status.Leader == options.ReplicaId);
         var expectedAt = expecting.Select(answer => answer.ArrivedAt).Append(rest.ExpectedAt).Max();

@@ -80,9 +80,9 @@ internal sealed class StretchMonitor(ReplicaCluster cluster, DurableLog log, Pro
     private long? FindSlowWriteMs(TimeSpan own, TimeSpan ofMajority) =>
         _rule.NeededFor(own) > cluster.Stretch && own >= SlowerDiskFactor * ofMajority ? (long)own.TotalMilliseconds : null;
 
-    // Longer timeouts do not help a replica that is cut off, or whose own link to a living leader is broken.
+    // Longer timeouts do not help a replica that is cut off, whose own link to a living leader is broken, or whose peers cannot vote.
     private bool CouldElect(List<PeerAnswer> answers) => answers.TrueForAll(answer => !IsRecent(answer) || answer.Status.Leader is null)
-        && answers.Count(answer => IsRecent(answer) && answer.Status.Fault is null) >= cluster.Members.Count / 2;
+        && answers.Count(answer => IsRecent(answer) && answer.Status.CanVote) >= cluster.Members.Count / 2;
 
     private bool IsRecent(PeerAnswer answer) => AgeOf(answer) <= progress.Patience;
 

@@ -164,6 +164,9 @@ internal sealed record PeerStatus
     /// <summary>The names of the jobs and subscriptions that the replica's host runs; null unless the replica leads, or when not reported.</summary>
     public string[]? Jobs { get; init; }
 
+    /// <summary>True when the replica has a vote, and is able to store it.</summary>
+    public bool CanVote => IsVoter && Fault is null && !IsDiskPaused;
+
     private static readonly PeerRecord<PeerStatus> Members = new PeerRecord<PeerStatus>(new() { ReplicaId = "", Incarnation = 0 })
         .With("ReplicaId", OptionalText, s => s.ReplicaId, (s, value) => s with { ReplicaId = value ?? "" })
         .With("Incarnation", U64, s => s.Incarnation, (s, value) => s with { Incarnation = value })

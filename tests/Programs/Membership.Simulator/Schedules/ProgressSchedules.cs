@@ -37,6 +37,7 @@ internal static class ProgressSchedules
         new("a former leader's wait does not grow with a pause, beside a hung disk", stage => DeferAfterPauseAsync(stage, HangDisk)),
         new("a former leader's wait does not grow with a pause, beside an emptied folder", stage => DeferAfterPauseAsync(stage, EmptyFolder)),
         new("a former leader's wait does not grow with a pause, beside a firewalled voter", stage => DeferAfterPauseAsync(stage, CutRaftLinks)),
+        new("timeouts do not grow while a majority responds only with an emptied folder", WaitBesideEmptiedAsync),
         new("the delay of a former leader shrinks with the timeouts", DeferAfterSlowDisksAsync),
         new("a reader that cannot call the leader reports it", BlockReaderAsync),
     ];
@@ -225,6 +226,22 @@ internal static class ProgressSchedules
         await stage.Cluster.WaitAsync(15_000, 16_000);
         followers[0].Life!.Process.Resume(stage.Cluster.Chance);
         await stage.UntilAsync(() => Leads(leader), "the former leader leads again", ProgressRules.TimeoutsMax);
+        await stage.ServeAsync(leader, followers[0]);
+    }
+
+    // With longer timeouts, the former leader would wait for many seconds after the next election that it loses.
+    private static async Task WaitBesideEmptiedAsync(Stage stage)
+    {
+        var (leader, followers) = await stage.FoundAsync(3);
+
+        // The timeouts may grow right after a won pre-vote.
+        await stage.KeepLeaderAsync(leader, TermOf(leader));
+        followers[0].Life!.Process.Pause();
+        EmptyFolder(stage, followers[1]);
+        await stage.UntilAsync(() => !Leads(leader), "the leader steps down");
+        await stage.Cluster.WaitAsync(15_000, 16_000);
+        Require(leader.Life!.Engine!.Cluster.Stretch == 1, "the timeouts stay as configured");
+        followers[0].Life!.Process.Resume(stage.Cluster.Chance);
         await stage.ServeAsync(leader, followers[0]);
     }
 
