@@ -113,11 +113,14 @@ internal sealed class ProgressRules(SimulatedCluster cluster)
         var (begun, since, term) = (Now, Now, TermOf(core));
         var length = SteadyMin + 10 * write;
         var forSlowLeader = TimeSpan.Zero;
+        var (commitIndex, committedOverSlowLinks) = (0L, TimeSpan.Zero);
         while (true)
         {
             await cluster.WaitAsync(50, 150);
             var (isLedByCore, from) = (core.Contains(cluster.Leader), since + length / 3);
             if (faults.HasPausedCore && !isLedByCore && cluster.Leader is { } outsider) forSlowLeader = SlowWritesMin * outsider.LogWrites.Delay;
+            if (!isLedByCore && cluster.Leader is { } leader && Stage.StatusOf(leader).CommitIndex is var index && index > commitIndex)
+                (commitIndex, committedOverSlowLinks) = (index, Now - begun);
             var served = probes.Where(probe => !isLedByCore || core.Contains(probe.Machine))
                 .Count(probe => probe.HasServedSince(from) && probe.HasCommittedLargeSince(from));
             if (TermOf(core) != term) (since, term) = (Now, TermOf(core));
@@ -126,7 +129,10 @@ internal sealed class ProgressRules(SimulatedCluster cluster)
             else if (Now - since < length + FindTransferTime(faults, isLedByCore)) continue;
             else since += timeout / 2;
 
-            if (since - begun > (timeoutsMax * timeout) + forSlowLeader)
+            // A leader behind slow links may stay while it commits. The core that replaces it gets no more time in total than that leader had.
+            var unused = FindTransferTime(faults, isLedByCore: false) - FindTransferTime(faults, isLedByCore || cluster.Leader is null);
+            var forSlowLinks = committedOverSlowLinks < unused ? committedOverSlowLinks : unused;
+            if (since - begun > (timeoutsMax * timeout) + forSlowLeader + forSlowLinks)
                 throw new ViolationException($"No majority serves steadily after {timeoutsMax} election timeouts, although {string.Join(' ', core)} could.");
         }
 
