@@ -24,6 +24,9 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
     // The delay falls to zero within this many timeouts. So of several former leaders, the last one waits longest.
     private const int RestTimeouts = 20;
 
+    // The others have had their turn when this many terms have begun without a leader.
+    private const int FailedTermsMax = 3;
+
     // The usual ratio of the longest election timeout to the shortest.
     private const int TimeoutSpread = 2;
 
@@ -52,17 +55,17 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
     }
 
     /// <summary>Called at each heartbeat of this replica.</summary>
-    public void OnLeading() => _afterLeading = new(cluster.Clock.GetTimestamp(), cluster.LongestTimeout);
+    public void OnLeading() => _afterLeading = BeginRest();
 
     /// <summary>Called when this replica gives way for lack of progress. It then defers to the others even after it has followed one of them.</summary>
-    public void OnGivingWay() => _afterGivingWay = new(cluster.Clock.GetTimestamp(), cluster.LongestTimeout);
+    public void OnGivingWay() => _afterGivingWay = BeginRest();
 
     /// <summary>Called when this replica has a successor. A leader that was only cut off must not delay the next failover.</summary>
     public void OnSucceeded() => _afterLeading = null;
 
     /// <summary>
     /// Extends the delay of a former leader while other voters still name it as their leader. Their timeouts may be much longer than its own, and it would
-    /// otherwise be asking for their votes as soon as they may grant them.
+    /// otherwise be asking for their votes as soon as they may grant them. Ends the delay when their elections keep failing.
     /// </summary>
     /// <remarks>
     /// Each poll adds at most one timeout. A voter that wakes up from a pause briefly names its old leader, which says nothing about its timeout.
@@ -77,7 +80,9 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
         var expectedAt = expecting.Select(answer => answer.ArrivedAt).Append(rest.ExpectedAt).Max();
         var added = Shorter(cluster.Clock.GetElapsedTime(rest.ExpectedAt, expectedAt), rest.Timeout);
         var polled = rest with { ExpectedAt = expectedAt, ExpectedFor = rest.ExpectedFor + added, CouldElectAt = couldElectAt };
-        Interlocked.CompareExchange(ref _afterLeading, polled, rest);
+        Interlocked.CompareExchange(ref _afterLeading, answers.Exists(HasFailedTerms) ? null : polled, rest);
+
+        bool HasFailedTerms(PeerAnswer answer) => answer.Status.Term >= rest.Term + FailedTermsMax;
     }
 
     /// <summary>Handles events until the token is cancelled.</summary>
@@ -140,6 +145,8 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
     public Task<bool> StepDownAsync(CancellationToken token) => cluster.IsElected ? AskAsync(new StepDown(), token) : Task.FromResult(false);
 
     private static TimeSpan Shorter(TimeSpan one, TimeSpan other) => one < other ? one : other;
+
+    private Rest BeginRest() => new(cluster.Clock.GetTimestamp(), cluster.LongestTimeout, cluster.AuditTrail.Term);
 
     private bool Post(Event next) => _events.Writer.TryWrite(next);
 
@@ -235,7 +242,8 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
 
     /// <param name="Since">The timestamp at which the leadership ended.</param>
     /// <param name="Timeout">The longest timeout at that time. The delay shrinks with the timeouts, but does not grow with them.</param>
-    private sealed record Rest(long Since, TimeSpan Timeout)
+    /// <param name="Term">The term at that time.</param>
+    private sealed record Rest(long Since, TimeSpan Timeout, long Term)
     {
         /// <summary>For how long another voter was seen to still name this replica as its leader.</summary>
         public TimeSpan ExpectedFor { get; init; }

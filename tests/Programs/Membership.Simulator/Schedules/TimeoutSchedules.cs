@@ -23,6 +23,7 @@ internal static class TimeoutSchedules
         .. Factors.Select(factors => Unequal("that can call nobody", (stage, leader, other) => stage.Links.Block(leader.Id, other.Id), factors)),
         .. Factors.Select(factors => Unequal("that receives nothing", (stage, leader, other) => stage.Links.Cut(other.Id, leader.Id), factors)),
         .. Factors.Select(factors => Unequal("whose polls also fail at times", BlockAndFlap, factors)),
+        new("a former leader stops waiting for voters with longer ones when their elections fail", StandAfterFailedTermsAsync),
         new("a leader whose followers become silent one by one steps down in time", StepDownInTimeAsync),
         new("an isolated leader sends clients elsewhere long before their limit", RefuseEarlyAsync),
         new("a reader that is cut off after the report of a commit sends the client elsewhere", RefuseAtReaderAsync),
@@ -145,8 +146,8 @@ internal static class TimeoutSchedules
         }
     }
 
-    // GC pauses and slow disks extend the timeouts of only some voters. The first factor is the leader's, whose pending write gives it the longest log.
-    private static async Task ReplaceWithUnequalTimeoutsAsync(Stage stage, Action<Stage, Machine, Machine> inject, int[] factors)
+    // GC pauses and slow disks extend the timeouts of only some voters. The first factor is the leader's.
+    private static async Task<(Machine Leader, Machine[] Followers)> FoundWithUnequalTimeoutsAsync(Stage stage, int[] factors)
     {
         var factorOf = stage.Cluster.Machines.Zip(factors).ToDictionary(pair => pair.First.Id, pair => pair.Second);
         stage.Cluster.Configure = options =>
@@ -160,7 +161,13 @@ internal static class TimeoutSchedules
         var (leader, followers) = (stage.Voters[0], stage.Voters[1..]);
         if (first != leader) await first.Life!.Replica.TransferLeadershipAsync(leader.Id);
         Require(await stage.ServeAsync(stage.Voters) == leader, "the first voter leads");
+        return (leader, followers);
+    }
 
+    // The pending write gives the leader the longest log.
+    private static async Task ReplaceWithUnequalTimeoutsAsync(Stage stage, Action<Stage, Machine, Machine> inject, int[] factors)
+    {
+        var (leader, followers) = await FoundWithUnequalTimeoutsAsync(stage, factors);
         var term = TermOf(leader);
         foreach (var follower in followers) inject(stage, leader, follower);
         _ = stage.ProposeAsync(leader, "pending");
@@ -170,6 +177,19 @@ internal static class TimeoutSchedules
         await stage.KeepAsync(() => !HasReturned(), "the former leader stays out");
 
         bool HasReturned() => leader.Life!.Engine!.Cluster.IsElected && TermOf(leader) > term;
+    }
+
+    // The followers name the former leader for seconds. Then their terms rise without a winner, as they do when a vote reaches the disk too late.
+    private static async Task StandAfterFailedTermsAsync(Stage stage)
+    {
+        var (leader, followers) = await FoundWithUnequalTimeoutsAsync(stage, [1, 10, 10]);
+        var others = Array.ConvertAll(followers, follower => follower.Life!.Engine!.Cluster);
+        foreach (var other in others) other.IsEligible = () => false;
+        stage.Links.Isolate(leader.Id, Traffic.Raft);
+        await stage.UntilAsync(() => others.All(other => other.Contact.IsLost), "the followers miss the leader");
+        stage.Mend();
+        foreach (var other in others) await other.RaiseTermAsync(TermOf(leader) + 3, CancellationToken.None);
+        await stage.UntilAsync(() => Leads(leader), "the former leader leads again", timeouts: 10);
     }
 
     // Each change sends a request to the silent follower. The leader must not wait for these requests one after another.
