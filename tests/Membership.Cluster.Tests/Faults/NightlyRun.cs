@@ -62,6 +62,9 @@ internal static class NightlyRun
     {
         // A repeated seed creates its own cluster and keeps the files of the first run.
         var folder = Directory.CreateDirectory(Path.Combine(root, $"{seed}-{DateTime.UtcNow:yyyyMMdd-HHmmss}")).FullName;
+
+        // A server refuses a secret that other accounts can read.
+        if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         var clock = Stopwatch.StartNew();
         IReadOnlyList<string> violations;
         await using (var run = new FaultRun(seed, ClusterSize.Of(Voters, hasReaders: true), folder, counts)) violations = await run.RunAsync(Faults);
