@@ -49,7 +49,10 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
             // One failed poll does not show that the others have lost their majority.
             var canElectAnother = cluster.Clock.GetElapsedTime(rest.CouldElectAt) < Progress.PatienceMin;
             var forOthers = canElectAnother ? TimeoutSpread * rest.ExpectedFor : TimeSpan.Zero;
-            var timeout = Shorter(rest.Timeout, cluster.LongestTimeout) + forOthers;
+
+            // This replica's stretch is only a guess at the timeouts of the others, until these have run out.
+            var own = rest.HaveOthersTimedOut ? TimeSpan.FromMilliseconds(options.ElectionTimeoutMaxMs) : Shorter(rest.Timeout, cluster.LongestTimeout);
+            var timeout = own + forOthers;
             return double.Max(0, 1 - cluster.Clock.GetElapsedTime(rest.Since) / (RestTimeouts * timeout)) * DeferredTimeouts * timeout;
         }
     }
@@ -79,7 +82,9 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
         var expecting = voting.Where(answer => answer.Status.Leader == options.ReplicaId);
         var expectedAt = expecting.Select(answer => answer.ArrivedAt).Append(rest.ExpectedAt).Max();
         var added = Shorter(cluster.Clock.GetElapsedTime(rest.ExpectedAt, expectedAt), rest.Timeout);
-        var polled = rest with { ExpectedAt = expectedAt, ExpectedFor = rest.ExpectedFor + added, CouldElectAt = couldElectAt };
+        var haveTimedOut = voting.Count >= cluster.Members.Count / 2 && voting.TrueForAll(answer => answer.Status.Leader is null);
+        var expectedFor = rest.ExpectedFor + added;
+        var polled = rest with { ExpectedAt = expectedAt, ExpectedFor = expectedFor, CouldElectAt = couldElectAt, HaveOthersTimedOut = haveTimedOut };
         Interlocked.CompareExchange(ref _afterLeading, answers.Exists(HasFailedTerms) ? null : polled, rest);
 
         bool HasFailedTerms(PeerAnswer answer) => answer.Status.Term >= rest.Term + FailedTermsMax;
@@ -253,6 +258,9 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
 
         /// <summary>The last timestamp at which the other voters could have elected a leader without this replica.</summary>
         public long CouldElectAt { get; init; } = Since;
+
+        /// <summary>True when the voters that respond make a majority with this replica, and none of them knows a leader.</summary>
+        public bool HaveOthersTimedOut { get; init; }
     }
 
     private abstract record Event;

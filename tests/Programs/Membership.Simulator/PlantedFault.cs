@@ -68,6 +68,7 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         [
             new("a former leader ignores longer timeouts of the others", Raft + "Elections.cs", "= canElectAnother ?", "= !ON && canElectAnother ?"),
             new("a former leader defers to voters whose elections fail", Raft + "Elections.cs", "answers.Exists(HasFailedTerms)", "!ON && ..."),
+            new("a former leader defers by its own grown timeouts", Raft + "Elections.cs", "= rest.HaveOthersTimedOut ?", "= !ON && rest.HaveOthersTimedOut ?"),
             new("a candidate waits after learning a term", Raft + "Elections.cs", "!attempt.IsSuccession && cluster.Contact.IsLost", "!ON && ..."),
             new("the timeouts ignore failed elections", Raft + "StretchRule.cs", "|| Stretch >= Max", "|| ON ..."),
             new("the timeouts ignore won pre-votes", Raft + "StretchMonitor.cs", "cluster.SinceWonPreVote <= progress.Patience", "(!ON && ...)"),

@@ -24,6 +24,7 @@ internal static class TimeoutSchedules
         .. Factors.Select(factors => Unequal("that receives nothing", (stage, leader, other) => stage.Links.Cut(other.Id, leader.Id), factors)),
         .. Factors.Select(factors => Unequal("whose polls also fail at times", BlockAndFlap, factors)),
         new("a former leader stops waiting for voters with longer ones when their elections fail", StandAfterFailedTermsAsync),
+        new("a former leader whose own have grown does not keep voters with short ones waiting", StandAfterShortTimeoutsAsync),
         new("a leader whose followers become silent one by one steps down in time", StepDownInTimeAsync),
         new("an isolated leader sends clients elsewhere long before their limit", RefuseEarlyAsync),
         new("a reader that is cut off after the report of a commit sends the client elsewhere", RefuseAtReaderAsync),
@@ -190,6 +191,21 @@ internal static class TimeoutSchedules
         stage.Mend();
         foreach (var other in others) await other.RaiseTermAsync(TermOf(leader) + 3, CancellationToken.None);
         await stage.UntilAsync(() => Leads(leader), "the former leader leads again", timeouts: 10);
+    }
+
+    // Failed elections extend the leader's timeouts while it alone may stand. Afterwards it is again the only voter that can win.
+    private static async Task StandAfterShortTimeoutsAsync(Stage stage)
+    {
+        var (leader, followers) = await stage.FoundAsync(3);
+        var elections = leader.Life!.Engine!.Voter!.Elections;
+        foreach (var follower in followers) follower.Life!.Engine!.Cluster.IsEligible = () => false;
+        stage.Links.Isolate(leader.Id, Traffic.Raft);
+        await stage.UntilAsync(() => StretchOf(leader) == 8, "the timeouts grow", timeouts: 40);
+        stage.Mend();
+        await stage.UntilAsync(() => Leads(leader), "the former leader leads again", timeouts: 20);
+        await stage.KeepLeaderAsync(leader, TermOf(leader), timeouts: 1);
+        await elections.StepDownAsync(CancellationToken.None);
+        await stage.UntilAsync(() => Leads(leader), "the former leader leads a third time", timeouts: 20);
     }
 
     // Each change sends a request to the silent follower. The leader must not wait for these requests one after another.
