@@ -41,6 +41,9 @@ internal sealed class LastingFaults
     /// <summary>True when the core was paused at first. Failed elections have then extended the timeouts, and a voter with a slow disk can win.</summary>
     public bool HasPausedCore { get; private set; }
 
+    /// <summary>True when some link is slower than the manual requires.</summary>
+    public bool HasSlowLinks { get; private set; }
+
     /// <summary>The voters with a slow link or processor. They may serve, but slowly.</summary>
     public HashSet<Machine> Slowed { get; } = [];
 
@@ -80,7 +83,8 @@ internal sealed class LastingFaults
         foreach (var machine in _minority)
         {
             var hasLinkFaults = _chance.OneIn(2);
-            if (hasLinkFaults && _links.Draw(machine, _voters)) Slowed.UnionWith(_voters);
+            HasSlowLinks |= hasLinkFaults && _links.Draw(machine, _voters);
+            if (HasSlowLinks) Slowed.UnionWith(_voters);
             if (!hasLinkFaults || _chance.OneIn(4)) Afflict(machine, isInterrupted && _chance.OneIn(2) ? [("slow votes", SlowVotes)] : AllKinds());
         }
 

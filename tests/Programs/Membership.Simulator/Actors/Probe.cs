@@ -22,11 +22,14 @@ internal sealed class Probe(Machine machine, ulong session, int bytesMax)
 
     public Machine Machine => machine;
 
+    /// <summary>The size of the largest change; 0 for small changes only.</summary>
+    public int BytesMax { get; set; } = bytesMax;
+
     /// <summary>Returns whether a change and a read that both began after a time have succeeded.</summary>
     public bool HasServedSince(TimeSpan time) => _changedAt >= time && _readAt >= time;
 
     /// <summary>Returns whether a large change that began after a time was committed, or whether this probe sends none.</summary>
-    public bool HasCommittedLargeSince(TimeSpan time) => bytesMax == 0 || _largeAt >= time;
+    public bool HasCommittedLargeSince(TimeSpan time) => BytesMax == 0 || _largeAt >= time;
 
     /// <summary>Returns a change of this size. Its network does not exist, so it is refused, but only after a majority has stored it.</summary>
     public static RunTransaction Ballast(int bytes) =>
@@ -54,11 +57,11 @@ internal sealed class Probe(Machine machine, ulong session, int bytesMax)
     // Half of the sizes are near the largest one. The others are spread evenly over the orders of magnitude.
     private async Task SendLargeAsync(Task until)
     {
-        while (bytesMax > 0 && !until.IsCompleted)
+        while (BytesMax > 0 && !until.IsCompleted)
         {
             await _cluster.WaitAsync(0, 1_000);
             var share = _cluster.Chance.NextDouble();
-            var bytes = (int)(_cluster.Chance.OneIn(2) ? bytesMax * (1 - share / 10) : LargeBytesMin * Math.Pow((double)bytesMax / LargeBytesMin, share));
+            var bytes = (int)(_cluster.Chance.OneIn(2) ? BytesMax * (1 - share / 10) : LargeBytesMin * Math.Pow((double)BytesMax / LargeBytesMin, share));
             var (begun, proposal) = (_cluster.Time.Now, new Proposal(new(session, ++_sequence), default, Actor.Admin(), Ballast(bytes)));
             var answer = await machine.CallAsync<Outcome?>(async replica => await replica.ProposeAsync(proposal));
             if (answer is { } outcome && Client.IsDecided(outcome)) _largeAt = begun;

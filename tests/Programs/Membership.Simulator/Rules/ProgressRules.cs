@@ -76,6 +76,9 @@ internal sealed class ProgressRules(SimulatedCluster cluster)
         // While no changes flow, a voter that is cut off from the leader has a complete log. Only the protection of the leader keeps it from winning.
         var probing = ProbeAsync(pause: keptTerm is null ? TimeSpan.Zero : cluster.Chance.Ms(0, 1_500));
         await faults.BeginAsync();
+
+        // A leader stays on a link of 55 kB/s. That carries the large changes of three probes within the clients' limit, but not those of five.
+        if (faults.HasSlowLinks && probes.Count > 3) probes.ForEach(probe => probe.BytesMax = 3 * bytesMax / probes.Count);
         var steady = await WaitForSteadyServiceAsync(faults, probes);
         if (TermOf(faults.Core) > keptTerm) throw new ViolationException($"{leader} was deposed in term {keptTerm}, although it had a healthy majority.");
         var failing = probes.Where(probe => !probe.HasServedSince(steady) && !faults.Slowed.Contains(probe.Machine));
