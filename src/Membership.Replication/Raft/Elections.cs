@@ -24,14 +24,9 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
     // The delay falls to zero within this many timeouts. So of several former leaders, the last one waits longest.
     private const int RestTimeouts = 20;
 
-    // The others have had their turn when this many terms have begun without a leader.
-    private const int FailedTermsMax = 3;
-
-    // The usual ratio of the longest election timeout to the shortest.
-    private const int TimeoutSpread = 2;
-
     private readonly Channel<Event> _events = Channel.CreateUnbounded<Event>(new() { SingleReader = true });
     private readonly LogThrottle _lines = new(LogThrottle.AbsencePause, cluster.Clock);
+    private readonly Dictionary<string, (PeerAnswer Answer, long At)> _polled = new(StringComparer.Ordinal);
 
     private volatile Rest? _afterLeading;
     private volatile Rest? _afterGivingWay;
@@ -40,54 +35,34 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
     private Attempt? _attempt;
     private TimeSpan _timeout;
 
-    private TimeSpan Deferral
-    {
-        get
-        {
-            if ((_afterLeading ?? _afterGivingWay) is not { } rest) return TimeSpan.Zero;
-
-            // One failed poll does not show that the others have lost their majority.
-            var canElectAnother = cluster.Clock.GetElapsedTime(rest.CouldElectAt) < Progress.PatienceMin;
-            var forOthers = canElectAnother ? TimeoutSpread * rest.ExpectedFor : TimeSpan.Zero;
-
-            // This replica's stretch is only a guess at the timeouts of the others, until these have run out.
-            var own = rest.HaveOthersTimedOut ? TimeSpan.FromMilliseconds(options.ElectionTimeoutMaxMs) : Shorter(rest.Timeout, cluster.LongestTimeout);
-            var timeout = own + forOthers;
-            return double.Max(0, 1 - cluster.Clock.GetElapsedTime(rest.Since) / (RestTimeouts * timeout)) * DeferredTimeouts * timeout;
-        }
-    }
+    private TimeSpan Deferral => (_afterLeading ?? _afterGivingWay) is { } rest
+        ? double.Max(0, 1 - cluster.Clock.GetElapsedTime(rest.Since) / (RestTimeouts * rest.Timeout)) * DeferredTimeouts * rest.Timeout
+        : TimeSpan.Zero;
 
     /// <summary>Called at each heartbeat of this replica.</summary>
-    public void OnLeading() => _afterLeading = BeginRest();
+    public void OnLeading() => _afterLeading = new(cluster.Clock.GetTimestamp(), cluster.LongestTimeout);
 
     /// <summary>Called when this replica gives way for lack of progress. It then defers to the others even after it has followed one of them.</summary>
-    public void OnGivingWay() => _afterGivingWay = BeginRest();
+    public void OnGivingWay() => _afterGivingWay = new(cluster.Clock.GetTimestamp(), cluster.LongestTimeout);
 
     /// <summary>Called when this replica has a successor. A leader that was only cut off must not delay the next failover.</summary>
     public void OnSucceeded() => _afterLeading = null;
 
-    /// <summary>
-    /// Extends the delay of a former leader while other voters still name it as their leader. Their timeouts may be much longer than its own, and it would
-    /// otherwise be asking for their votes as soon as they may grant them. Ends the delay when their elections keep failing.
-    /// </summary>
-    /// <remarks>
-    /// Each poll adds at most one timeout. A voter that wakes up from a pause briefly names its old leader, which says nothing about its timeout.
-    /// </remarks>
+    /// <summary>Adapts the delay of a former leader to the timeouts of the other voters, which may be much longer or shorter than its own.</summary>
+    /// <remarks>Only one caller at a time may use this method.</remarks>
     /// <param name="answers">The latest answers of the other voters.</param>
     public void OnPolled(List<PeerAnswer> answers)
     {
-        if (_afterLeading is not { } rest) return;
-        var voting = answers.FindAll(answer => answer.Status.CanVote);
-        var couldElectAt = voting.Count > cluster.Members.Count / 2 ? cluster.Clock.GetTimestamp() : rest.CouldElectAt;
-        var expecting = voting.Where(answer => answer.Status.Leader == options.ReplicaId);
-        var expectedAt = expecting.Select(answer => answer.ArrivedAt).Append(rest.ExpectedAt).Max();
-        var added = Shorter(cluster.Clock.GetElapsedTime(rest.ExpectedAt, expectedAt), rest.Timeout);
-        var haveTimedOut = voting.Count >= cluster.Members.Count / 2 && voting.TrueForAll(answer => answer.Status.Leader is null);
-        var expectedFor = rest.ExpectedFor + added;
-        var polled = rest with { ExpectedAt = expectedAt, ExpectedFor = expectedFor, CouldElectAt = couldElectAt, HaveOthersTimedOut = haveTimedOut };
-        Interlocked.CompareExchange(ref _afterLeading, answers.Exists(HasFailedTerms) ? null : polled, rest);
+        foreach (var answer in answers) _polled[answer.Status.ReplicaId] = (answer, cluster.Clock.GetTimestamp());
 
-        bool HasFailedTerms(PeerAnswer answer) => answer.Status.Term >= rest.Term + FailedTermsMax;
+        // One failed poll does not show that a voter with long timeouts is gone.
+        foreach (var (id, poll) in _polled)
+        {
+            if (cluster.Clock.GetElapsedTime(poll.At) >= Progress.PatienceMin) _polled.Remove(id);
+        }
+
+        if (_afterLeading is { } led) Interlocked.CompareExchange(ref _afterLeading, Adapt(led), led);
+        if (_afterGivingWay is { } gaveWay) Interlocked.CompareExchange(ref _afterGivingWay, Adapt(gaveWay), gaveWay);
     }
 
     /// <summary>Handles events until the token is cancelled.</summary>
@@ -149,9 +124,23 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
     /// <summary>Gives up leadership. Returns false when this replica is not elected.</summary>
     public Task<bool> StepDownAsync(CancellationToken token) => cluster.IsElected ? AskAsync(new StepDown(), token) : Task.FromResult(false);
 
-    private static TimeSpan Shorter(TimeSpan one, TimeSpan other) => one < other ? one : other;
+    private Rest Adapt(Rest rest)
+    {
+        var able = _polled.Values.Select(poll => poll.Answer).Where(answer => answer.Status.CanVote);
 
-    private Rest BeginRest() => new(cluster.Clock.GetTimestamp(), cluster.LongestTimeout, cluster.AuditTrail.Term);
+        // Any majority can elect one of its own, so a slow voter beyond it does not matter.
+        var voting = able.OrderBy(TimeoutOf).Take(cluster.Members.Count / 2 + 1).ToList();
+        var forSilent = voting.Count < int.Max(1, cluster.Members.Count / 2) ? cluster.LongestTimeout : TimeSpan.Zero;
+        var longest = voting.Select(TimeoutOf).Append(forSilent).Max();
+        if (longest < rest.Timeout) return rest with { Timeout = longest };
+
+        // The timeouts of a voter without a leader grow because of this very delay, so they must not extend it.
+        var expecting = voting.Where(answer => answer.Status.Leader == options.ReplicaId);
+        return rest with { Timeout = expecting.Select(TimeoutOf).Append(rest.Timeout).Max() };
+    }
+
+    private TimeSpan TimeoutOf(PeerAnswer answer) =>
+        answer.Report.Vitals is { TimeoutMs: > 0 } vitals ? TimeSpan.FromMilliseconds(vitals.TimeoutMs) : cluster.LongestTimeout;
 
     private bool Post(Event next) => _events.Writer.TryWrite(next);
 
@@ -246,22 +235,8 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
     private sealed record Attempt(long Term, bool IsSuccession, bool IsVoting);
 
     /// <param name="Since">The timestamp at which the leadership ended.</param>
-    /// <param name="Timeout">The longest timeout at that time. The delay shrinks with the timeouts, but does not grow with them.</param>
-    /// <param name="Term">The term at that time.</param>
-    private sealed record Rest(long Since, TimeSpan Timeout, long Term)
-    {
-        /// <summary>For how long another voter was seen to still name this replica as its leader.</summary>
-        public TimeSpan ExpectedFor { get; init; }
-
-        /// <summary>The timestamp up to which <see cref="ExpectedFor"/> has been counted.</summary>
-        public long ExpectedAt { get; init; } = Since;
-
-        /// <summary>The last timestamp at which the other voters could have elected a leader without this replica.</summary>
-        public long CouldElectAt { get; init; } = Since;
-
-        /// <summary>True when the voters that respond make a majority with this replica, and none of them knows a leader.</summary>
-        public bool HaveOthersTimedOut { get; init; }
-    }
+    /// <param name="Timeout">The longest timeout of the voters that go first.</param>
+    private sealed record Rest(long Since, TimeSpan Timeout);
 
     private abstract record Event;
 

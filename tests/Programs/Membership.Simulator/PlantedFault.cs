@@ -66,9 +66,8 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         ],
         ["TimeoutSchedules"] =
         [
-            new("a former leader ignores longer timeouts of the others", Raft + "Elections.cs", "= canElectAnother ?", "= !ON && canElectAnother ?"),
-            new("a former leader defers to voters whose elections fail", Raft + "Elections.cs", "answers.Exists(HasFailedTerms)", "!ON && ..."),
-            new("a former leader defers by its own grown timeouts", Raft + "Elections.cs", "= rest.HaveOthersTimedOut ?", "= !ON && rest.HaveOthersTimedOut ?"),
+            new("a former leader ignores the timeouts of the others", Raft + "Elections.cs", "answer.Report.Vitals is { TimeoutMs: > 0 }", "!ON && ..."),
+            new("the delay of a former leader never shrinks", Raft + "Elections.cs", "longest < rest.Timeout", "!ON && ..."),
             new("a candidate waits after learning a term", Raft + "Elections.cs", "!attempt.IsSuccession && cluster.Contact.IsLost", "!ON && ..."),
             new("the timeouts ignore failed elections", Raft + "StretchRule.cs", "|| Stretch >= Max", "|| ON ..."),
             new("the timeouts ignore won pre-votes", Raft + "StretchMonitor.cs", "cluster.SinceWonPreVote <= progress.Patience", "(!ON && ...)"),

@@ -23,7 +23,7 @@ internal static class TimeoutSchedules
         .. Factors.Select(factors => Unequal("that can call nobody", (stage, leader, other) => stage.Links.Block(leader.Id, other.Id), factors)),
         .. Factors.Select(factors => Unequal("that receives nothing", (stage, leader, other) => stage.Links.Cut(other.Id, leader.Id), factors)),
         .. Factors.Select(factors => Unequal("whose polls also fail at times", BlockAndFlap, factors)),
-        new("a former leader stops waiting for voters with longer ones when their elections fail", StandAfterFailedTermsAsync),
+        new("a former leader stops waiting for voters with longer ones when these shrink", StandAfterShrinkingAsync),
         new("a former leader whose own have grown does not keep voters with short ones waiting", StandAfterShortTimeoutsAsync),
         new("a leader whose followers become silent one by one steps down in time", StepDownInTimeAsync),
         new("an isolated leader sends clients elsewhere long before their limit", RefuseEarlyAsync),
@@ -180,16 +180,20 @@ internal static class TimeoutSchedules
         bool HasReturned() => leader.Life!.Engine!.Cluster.IsElected && TermOf(leader) > term;
     }
 
-    // The followers name the former leader for seconds. Then their terms rise without a winner, as they do when a vote reaches the disk too late.
-    private static async Task StandAfterFailedTermsAsync(Stage stage)
+    // The followers cannot win, and would get three of their long timeouts to try.
+    private static async Task StandAfterShrinkingAsync(Stage stage)
     {
         var (leader, followers) = await FoundWithUnequalTimeoutsAsync(stage, [1, 10, 10]);
-        var others = Array.ConvertAll(followers, follower => follower.Life!.Engine!.Cluster);
-        foreach (var other in others) other.IsEligible = () => false;
+        foreach (var follower in followers) follower.Life!.Engine!.Cluster.IsEligible = () => false;
         stage.Links.Isolate(leader.Id, Traffic.Raft);
-        await stage.UntilAsync(() => others.All(other => other.Contact.IsLost), "the followers miss the leader");
+        await stage.UntilAsync(() => followers.All(follower => follower.Life!.Engine!.Cluster.Contact.IsLost), "the followers miss the leader");
         stage.Mend();
-        foreach (var other in others) await other.RaiseTermAsync(TermOf(leader) + 3, CancellationToken.None);
+        foreach (var options in followers.Select(follower => follower.Life!.Options))
+        {
+            options.ElectionTimeoutMinMs /= 10;
+            options.ElectionTimeoutMaxMs /= 10;
+        }
+
         await stage.UntilAsync(() => Leads(leader), "the former leader leads again", timeouts: 10);
     }
 
