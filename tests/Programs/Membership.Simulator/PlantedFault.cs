@@ -134,6 +134,7 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
             new("a failing fetch is progress", "Membership.Replication/Maintenance/SnapshotInstaller.cs", "transfer.TakeProgress()", "(ON || ...)"),
             new("a report waits for the last answer", Raft + "PeerExchange.cs", "open.StalledInTerm >= question.StalledInTerm", "(ON || ...)"),
             new("a lost batch is forgotten", Peers + "LostBatch.cs", "_loss is { IsRepeated: true, Until.IsOver: false }", "!ON && ..."),
+            new("the timeouts grow for a majority that cannot vote", Raft + "StretchMonitor.cs", "answer.Status.CanVote", "(ON || ...)"),
             new("a former leader does not defer", Raft + "Elections.cs", "left += Deferral;", "if (!ON) ..."),
         ],
         ["StabilitySchedules"] =

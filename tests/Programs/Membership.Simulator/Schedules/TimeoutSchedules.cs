@@ -80,6 +80,7 @@ internal static class TimeoutSchedules
         leader.Start();
         await stage.KeepAsync(() => StretchOf(followers[1]) == 1, "the timeouts stay", timeouts: 10);
         Require(!leader.Life!.Started.IsCompleted, "the peer is still starting");
+        Require(followers[1].Life!.Engine!.Progress.IsCutOffFor(ElectionTimeout), "the voter counts as cut off");
     }
 
     // The candidate stands before the others do. They grant each vote too late for it, and then wait for it again.
