@@ -6,7 +6,10 @@ require_caddy
 compile build tests/Programs/Membership.BadDay -c Release
 
 fleet() { check "fleet $*" timeout 900 tests/Scripts/fleet-faults.sh tests/Programs/Membership.BadDay/bin/Release/net10.0/Membership.BadDay "$@"; }
-first=Inbound,Outbound,Killed,SlowLeader,SlowDisks
+
+# SlowDisks must shed nothing, so it comes before the faults that move the streams again. A host with nearly all of them has no connections left for the
+# renewals that wait during an election.
+first=Inbound,SlowDisks,Outbound,Killed,SlowLeader
 second=Restart,Paused,SlowFollower,Storm,StormAndInbound
 
 fleet --Faults=$first --ElectionMs=300
