@@ -50,6 +50,13 @@ require_caddy() {
   PATH=$PWD/artifacts/caddy/bin:$PATH
 }
 
+# Puts Node.js 26 on the PATH, unless that or a later version is there. Debian's package is too old.
+require_node() {
+  node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)' 2>/dev/null && return
+  conda_install artifacts/node nodejs=26 || echo "Not installed: nodejs"
+  PATH=$PWD/artifacts/node/bin:$PATH
+}
+
 # Installs conda-forge packages into a folder under artifacts, unless they are already there: FOLDER SPEC... Returns 77 if micromamba is missing.
 conda_install() {
   local folder specs=("${@:2}")

@@ -3,7 +3,8 @@
 
 # Tests play clients in other languages by openssl and npm, and hold the writes of a replica by strace. They try the alerts by promtool, and run the
 # manual's settings for nginx and Caddy, and its SQL table on PostgreSQL.
-require openssl strace npm nginx pg_createcluster=postgresql
+require openssl strace nginx pg_createcluster=postgresql
+require_node
 require_caddy
 
 # Debian's package of promtool would also start a server, so the program is unpacked alone.

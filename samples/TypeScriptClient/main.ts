@@ -6,9 +6,9 @@ import { setTimeout } from "node:timers/promises";
 import { EventSourceParserStream } from "eventsource-parser/stream";
 import { decodeJwt, decodeProtectedHeader, SignJWT } from "jose";
 import createClient from "openapi-fetch";
-import { verifier } from "./certificates.js";
+import { verifier } from "./certificates.ts";
 import type { components, paths } from "./schema.js";
-import { createKey, signed } from "./signing.js";
+import { createKey, signed } from "./signing.ts";
 
 type Schemas = components["schemas"];
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Starts a trial server, checks its OpenAPI document, generates the types, and runs the client. Needs Node.js 18 or later, and curl.
+# Starts a trial server, checks its OpenAPI document, generates the types, and runs the client. Needs Node.js 26 or later, and curl.
 # The arguments are the command that starts the server. PORT is the first of four free ports.
 set -eu -o pipefail
 
