@@ -10,5 +10,5 @@ require ip=iproute2 nginx=nginx-light nft=nftables strace gcc=build-essential
 rm -rf artifacts/fleet-host
 step "publish the native host" compile publish tests/Programs/Membership.FleetHost -p:Native=true -o artifacts/fleet-host
 compile build tests/Programs/Membership.BadDay -c Release
-check "fleet under faults" timeout 900 tests/Scripts/fleet-faults.sh tests/Programs/Membership.BadDay/bin/Release/net10.0/Membership.BadDay \
+check "fleet under faults" timeout 900 tests/Scripts/fleet-faults.sh tests/Programs/Membership.BadDay/bin/Release/net11.0/Membership.BadDay \
   --Faults=Inbound,Killed --Proxy=nginx --ElectionMs=300 --FaultNodes=3000 --ContainerMiB=512 --Host="$PWD/artifacts/fleet-host/Membership.FleetHost"

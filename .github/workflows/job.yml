@@ -37,7 +37,7 @@ jobs:
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       # Installs the programs whose Debian packages are too old.
       - uses: mamba-org/setup-micromamba@v3
         with:

@@ -9,10 +9,10 @@ mkdir -p "$source"/{api,assemblies,references}
 
 for project in Server Pilot Testing.FsCheck; do
   dotnet build "src/Membership.$project" --nologo -v q -p:RunAnalyzers=false -p:CopyLocalLockFileAssemblies=true
-  find "src/Membership.$project/bin/Debug/net10.0" -maxdepth 1 -name '*.dll' ! -iname 'membership*' -exec cp -t "$source/references" {} +
+  find "src/Membership.$project/bin/Debug/net11.0" -maxdepth 1 -name '*.dll' ! -iname 'membership*' -exec cp -t "$source/references" {} +
 done
 for package in Membership{,.Protocol,.Client,.Replication,.Registry,.Web,.Pilot,.Testing,.Testing.FsCheck}; do
-  cp "src/$package/bin/Debug/net10.0/$package".{dll,xml} "$source/assemblies"
+  cp "src/$package/bin/Debug/net11.0/$package".{dll,xml} "$source/assemblies"
 done
 
 # The pages keep their places, so that their links work in the repository and on the site. Of the other files, the site gets those that a page links to.

@@ -34,7 +34,7 @@ try_with() {
   cat >App.csproj <<EOF
 <Project Sdk="Microsoft.NET.Sdk.Web">
   <PropertyGroup>
-    <TargetFramework>net10.0</TargetFramework>
+    <TargetFramework>net11.0</TargetFramework>
     <ImplicitUsings>enable</ImplicitUsings>
     <EnableConfigurationBindingGenerator>true</EnableConfigurationBindingGenerator>
     <DefineConstants>\$(Mistakes)</DefineConstants>
@@ -44,7 +44,7 @@ try_with() {
 </Project>
 EOF
   dotnet build --nologo -v q
-  dotnet bin/Debug/net10.0/App.dll Expiry=7.00:00:00 Uses=3 Tags:0=guest Creator=5 JoinRule=Token Enterprise=false | diff - <(echo "604800 3 guest 5 Token False")
+  dotnet bin/Debug/net11.0/App.dll Expiry=7.00:00:00 Uses=3 Tags:0=guest Creator=5 JoinRule=Token Enterprise=false | diff - <(echo "604800 3 guest 5 Token False")
   errors=$(dotnet build --nologo -v q --no-restore -p:BuildProjectReferences=false -p:Mistakes=MISTAKES) && { echo "The mistakes compile with $1"; exit 1; }
   grep -o 'error [A-Z0-9]*' <<<"$errors" | sort -u | diff - <(printf 'error MEMB001\nerror MEMB002\n')
 }

@@ -19,6 +19,6 @@ status=0
 for shape; do
   # All processes end with the program, and the host sees none of the devices.
   unshare --net --mount --pid --fork --kill-child --mount-proc sh -c 'mount -t sysfs none /sys && exec "$@"' sh \
-    "$project/bin/Release/net10.0/Membership.DistantReaders" "$shape" "$tcp" "${MEMBERSHIP_VALUE_BYTES:-100}" "${MEMBERSHIP_SECONDS:-30}" || status=1
+    "$project/bin/Release/net11.0/Membership.DistantReaders" "$shape" "$tcp" "${MEMBERSHIP_VALUE_BYTES:-100}" "${MEMBERSHIP_SECONDS:-30}" || status=1
 done
 exit "$status"

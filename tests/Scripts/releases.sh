@@ -16,12 +16,15 @@ extract_release() {
 # A release cannot react to a later advisory about one of its packages, so the audit is off.
 compile_release() { dotnet "$@" --nologo -v q -p:RunAnalyzers=false -p:NuGetAudit=false; }
 
+# The release's programs bring the runtime that they were made for.
+compile_release_program() { compile_release build "$1" --use-current-runtime --self-contained -o "${release_program%/*}"; }
+
 # Builds the release's replica, unless it is built.
 build_release() {
   [ ! -f "$release_folder/built" ] || return 0
   extract_release || return
   rm -rf "${release_program%/*}"
-  compile_release build "$release_folder/source/samples/RegistryReplica" -o "${release_program%/*}" && touch "$release_folder/built"
+  compile_release_program "$release_folder/source/samples/RegistryReplica" && touch "$release_folder/built"
 }
 
 # Builds this checkout's Membership.UpgradeHost with the release's library, next to the release's replica.
@@ -31,7 +34,7 @@ build_release_host() {
   rm -rf "${release_folder:?}/source/$project"
   mkdir "$release_folder/source/$project"
   cp "$project"/*.cs "$project"/*.csproj "$release_folder/source/$project"
-  compile_release build "$release_folder/source/$project" -o "${release_program%/*}"
+  compile_release_program "$release_folder/source/$project"
 }
 
 # Builds the release's packages, unless they are built.

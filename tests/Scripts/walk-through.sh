@@ -49,7 +49,7 @@ on() {
 mkdir "$work/bin"
 cat >"$work/bin/membership-server" <<SCRIPT
 #!/usr/bin/env bash
-program=\${PROGRAM:-$root/src/Membership.Server/bin/Debug/net10.0/membership-server}
+program=\${PROGRAM:-$root/src/Membership.Server/bin/Debug/net11.0/membership-server}
 [[ "\$1" == --* ]] || exec "\$program" "\$@"
 
 # The wait below can begin before the new process has emptied the log of the former one.
@@ -58,7 +58,7 @@ setsid "\$program" "\$@" \$MORE >log 2>&1 </dev/null &
 echo \$! >replica.pid
 until grep -q 'is up, its data' log || ! kill -0 \$! 2>/dev/null; do sleep 0.1; done
 SCRIPT
-tool=(dotnet "$root/src/Membership.Cli/bin/Debug/net10.0/Membership.Cli.dll")
+tool=(dotnet "$root/src/Membership.Cli/bin/Debug/net11.0/Membership.Cli.dll")
 [ -z "${MEMBERSHIP_TOOL:-}" ] || tool=("$MEMBERSHIP_TOOL")
 printf '#!/usr/bin/env bash\nexec %s "$@"\n' "${tool[*]@Q}" >"$work/bin/membership"
 

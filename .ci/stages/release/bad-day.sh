@@ -10,7 +10,7 @@ compile pack
 compile publish samples/WebApplication -o artifacts/web-application/bin
 step "publish the native sample" dotnet publish samples/WebApplication --nologo -v q -p:PublishAot=true -o artifacts/web-application/native
 compile build tests/Programs/Membership.BadDay -c Release
-day=tests/Programs/Membership.BadDay/bin/Release/net10.0/Membership.BadDay
+day=tests/Programs/Membership.BadDay/bin/Release/net11.0/Membership.BadDay
 check "routes of the native sample" timeout 300 samples/WebApplication/try.sh artifacts/web-application/native
 step "publish the native agent" tests/Scripts/native-agent.sh artifacts/packages artifacts/web-application/agent
 check "WireGuard with the native sample and agent" timeout 400 \

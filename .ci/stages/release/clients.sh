@@ -6,7 +6,7 @@ require_caddy
 compile build tests/Programs/Membership.BadDay -c Release
 
 clients() {
-  check "clients $*" timeout 900 tests/Scripts/fleet-faults.sh tests/Programs/Membership.BadDay/bin/Release/net10.0/Membership.BadDay \
+  check "clients $*" timeout 900 tests/Scripts/fleet-faults.sh tests/Programs/Membership.BadDay/bin/Release/net11.0/Membership.BadDay \
     --Clients=true --FaultNodes=120 "$@"
 }
 

@@ -6,7 +6,7 @@ copy=artifacts/failed-calls
 compile build tests/Membership.EndToEnd -c Release
 compile publish src/Membership.Server --use-current-runtime -p:WithTool=true -o artifacts/server
 rm -rf "$copy"
-cp -r tests/Membership.EndToEnd/bin/Release/net10.0 "$copy"
+cp -r tests/Membership.EndToEnd/bin/Release/net11.0 "$copy"
 cp artifacts/server/*.dll "$copy"
 
 export MEMBERSHIP_CASES=1000 MEMBERSHIP_SEED=${MEMBERSHIP_SEED:-random}

@@ -5,7 +5,7 @@ require ip=iproute2 nginx=nginx-light nft=nftables strace
 require_caddy
 compile build tests/Programs/Membership.BadDay -c Release
 
-fleet() { check "fleet $*" timeout 900 tests/Scripts/fleet-faults.sh tests/Programs/Membership.BadDay/bin/Release/net10.0/Membership.BadDay "$@"; }
+fleet() { check "fleet $*" timeout 900 tests/Scripts/fleet-faults.sh tests/Programs/Membership.BadDay/bin/Release/net11.0/Membership.BadDay "$@"; }
 
 # SlowDisks must shed nothing, so it comes before the faults that move the streams again. A host with nearly all of them has no connections left for the
 # renewals that wait during an election.

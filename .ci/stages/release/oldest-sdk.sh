@@ -9,8 +9,10 @@ git clone -q . "$clone"
 
 # Runs a command as a user would, without the strict build of CI.
 on_oldest_sdk() (
-  conda_install "$sdk" "dotnet-sdk=$version" "dotnet-aspnetcore=${version%.*}" || exit
-  export DOTNET_ROOT=$sdk/lib/dotnet PATH=$sdk/lib/dotnet:$PATH
+  if [ "$(dotnet --version)" != "$version" ]; then
+    conda_install "$sdk" "dotnet-sdk=$version" "dotnet-aspnetcore=${version%.*}" || exit
+    export DOTNET_ROOT=$sdk/lib/dotnet PATH=$sdk/lib/dotnet:$PATH
+  fi
   unset StrictBuild
   cd "$clone" && [ "$(dotnet --version)" = "$version" ] && "$@"
 )

@@ -21,7 +21,7 @@ internal static class SafeText
         var safe = new StringBuilder(text.Length);
         foreach (var rune in text.EnumerateRunes())
         {
-            if (IsHarmless(rune)) safe.Append(rune.ToString());
+            if (IsHarmless(rune)) safe.Append(rune);
             else safe.Append(CultureInfo.InvariantCulture, $"\\u{{{rune.Value:x}}}");
         }
 

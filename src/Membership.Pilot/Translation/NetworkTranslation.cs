@@ -166,7 +166,7 @@ internal sealed class NetworkTranslation
             if (Rune.IsControl(rune)) continue;
             bytes += rune.Utf8SequenceLength;
             if (bytes > bytesMax) break;
-            text.Append(rune.ToString());
+            text.Append(rune);
         }
 
         return text.ToString();

@@ -30,13 +30,17 @@ public static class MembershipReplicaHost
         {
             // The options are validated first. Otherwise the creation of the replica would fail, and the exception would not name the wrong options of other
             // services.
-            host.Services.GetService<IStartupValidator>()?.Validate();
+            foreach (var validator in host.Services.GetServices<IAsyncStartupValidator>()) await validator.ValidateAsync(token).ConfigureAwait(false);
             var fault = host.Services.GetRequiredService<MembershipReplica>().Fault;
             var failure = await RunAsync(host, token).ConfigureAwait(false);
             if (fault.IsCompleted) return ReplicaExitCode.Of((await fault.ConfigureAwait(false)).Kind);
             if (failure is null) return 0;
             logger.CannotRun(ReplicaExitCode.TryAgain, FailureText.Of(failure));
             return ReplicaExitCode.TryAgain;
+        }
+        catch (OperationCanceledException) when (token.IsCancellationRequested)
+        {
+            return 0;
         }
         catch (Exception e)
         {

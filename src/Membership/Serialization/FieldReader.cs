@@ -16,7 +16,7 @@ internal ref struct FieldReader(ReadOnlyMemory<byte> input)
 
     private readonly ReadOnlyMemory<byte> _input = input;
     private readonly ReadOnlySpan<byte> _bytes = input.Span;
-    private MessagePackReader _reader = new(input);
+    private int _position;
 
     /// <summary>Replaces the ids that are read; null to keep them.</summary>
     public IIdSubstitution? Ids { get; init; }
@@ -24,12 +24,12 @@ internal ref struct FieldReader(ReadOnlyMemory<byte> input)
     /// <summary>The state version in force, which determines the known kinds of mutations; null when all kinds of this library are known.</summary>
     public uint? StateVersion { get; init; }
 
-    public bool End => _reader.End;
+    public readonly bool End => _position == _bytes.Length;
 
     /// <summary>The bytes after the current position.</summary>
-    public ReadOnlySpan<byte> Unread => _bytes[(int)_reader.Consumed..];
+    public readonly ReadOnlySpan<byte> Unread => _bytes[_position..];
 
-    private long Remaining => _bytes.Length - _reader.Consumed;
+    private readonly int Remaining => _bytes.Length - _position;
 
     /// <summary>
     /// Reads the header of an array with up to <paramref name="countMax"/> items. Each item has at least one byte, so the length of the input also
@@ -37,9 +37,9 @@ internal ref struct FieldReader(ReadOnlyMemory<byte> input)
     /// </summary>
     public int ReadArrayHeader(int countMax)
     {
-        var count = ReadCount(MessagePackType.Array, "list expected");
+        Advance(MessagePackPrimitives.TryReadArrayHeader(Unread, out var count, out var size), size, MessagePackType.Array, "list expected");
         if (count > countMax) throw Violation("list too long");
-        return count <= Remaining ? (int)count : throw Violation("list longer than the input");
+        return count <= Remaining ? count : throw Violation("list longer than the input");
     }
 
     public void ReadArrayHeaderOf(int count)
@@ -58,12 +58,17 @@ internal ref struct FieldReader(ReadOnlyMemory<byte> input)
     /// <summary>Reads an optional position in a list.</summary>
     public int? ReadIndex() => TryReadNil() ? null : ReadUInt16();
 
-    public bool TryReadNil() => PeekCode() == MessagePackCode.Nil && _reader.TryReadNil();
+    public bool TryReadNil()
+    {
+        if (PeekCode() != MessagePackCode.Nil) return false;
+        _position++;
+        return true;
+    }
 
     public bool ReadBoolean()
     {
-        Expect(MessagePackType.Boolean, "boolean expected");
-        return _reader.ReadBoolean();
+        Advance(MessagePackPrimitives.TryReadBoolean(Unread, out var value, out var size), size, MessagePackType.Boolean, "boolean expected");
+        return value;
     }
 
     public byte ReadByte() => ReadUInt64() is var value and <= byte.MaxValue ? (byte)value : throw Violation("number out of range");
@@ -74,28 +79,14 @@ internal ref struct FieldReader(ReadOnlyMemory<byte> input)
 
     public ulong ReadUInt64()
     {
-        Expect(MessagePackType.Integer, "number expected");
-        try
-        {
-            return _reader.ReadUInt64();
-        }
-        catch (Exception e) when (IsMalformed(e))
-        {
-            throw Violation(e);
-        }
+        Advance(MessagePackPrimitives.TryReadUInt64(Unread, out var value, out var size), size, MessagePackType.Integer, "number expected");
+        return value;
     }
 
     public long ReadInt64()
     {
-        Expect(MessagePackType.Integer, "number expected");
-        try
-        {
-            return _reader.ReadInt64();
-        }
-        catch (Exception e) when (IsMalformed(e))
-        {
-            throw Violation(e);
-        }
+        Advance(MessagePackPrimitives.TryReadInt64(Unread, out var value, out var size), size, MessagePackType.Integer, "number expected");
+        return value;
     }
 
     /// <summary>Reads a time in Unix ms, from 0 to the end of the year 9999.</summary>
@@ -126,15 +117,8 @@ internal ref struct FieldReader(ReadOnlyMemory<byte> input)
     /// <summary>Returns the bytes of a text without checking them.</summary>
     public ReadOnlySpan<byte> ReadUtf8()
     {
-        Expect(MessagePackType.String, "text expected");
-        try
-        {
-            return _reader.TryReadStringSpan(out var text) ? text : throw Violation(EndsEarly);
-        }
-        catch (Exception e) when (IsMalformed(e))
-        {
-            throw Violation(e);
-        }
+        Advance(MessagePackPrimitives.TryReadStringSpan(Unread, out var text, out var size), size, MessagePackType.String, "text expected");
+        return text;
     }
 
     /// <summary>Returns a copy of a byte string.</summary>
@@ -143,23 +127,8 @@ internal ref struct FieldReader(ReadOnlyMemory<byte> input)
     /// <summary>Returns a byte string without copying it. The result refers to the memory of the input.</summary>
     public ReadOnlyMemory<byte> ReadBytesInPlace()
     {
-        // ReadBytes of the package returns a sequence, which is slow to create.
-        var start = (int)_reader.Consumed + PeekCode() switch
-        {
-            MessagePackCode.Bin8 => 2,
-            MessagePackCode.Bin16 => 3,
-            MessagePackCode.Bin32 => 5,
-            _ => throw Violation("bytes expected"),
-        };
-        try
-        {
-            _reader.Skip();
-            return _input[start..(int)_reader.Consumed];
-        }
-        catch (Exception e) when (IsMalformed(e))
-        {
-            throw Violation(e);
-        }
+        var length = ReadBinary().Length;
+        return _input.Slice(_position - length, length);
     }
 
     /// <summary>Reads a byte string that has exactly the length of <paramref name="destination"/>.</summary>
@@ -191,8 +160,8 @@ internal ref struct FieldReader(ReadOnlyMemory<byte> input)
 
     public int ReadMapHeader()
     {
-        var count = ReadCount(MessagePackType.Map, "map expected");
-        return count <= Remaining / 2 ? (int)count : throw Violation("map longer than the input");
+        Advance(MessagePackPrimitives.TryReadMapHeader(Unread, out var count, out var size), size, MessagePackType.Map, "map expected");
+        return count <= Remaining / 2 ? count : throw Violation("map longer than the input");
     }
 
     /// <summary>Reads an integer, a boolean, a text or a list of these.</summary>
@@ -220,39 +189,34 @@ internal ref struct FieldReader(ReadOnlyMemory<byte> input)
 
     private ReadOnlySpan<byte> ReadBinaryOf(int length)
     {
-        var bytes = ReadBytesInPlace().Span;
+        var bytes = ReadBinary();
         return bytes.Length == length ? bytes : throw Violation("wrong number of bytes");
     }
 
-    // Depending on its version, the package throws for a count of 2^31 or more, or returns a negative number.
-    private uint ReadCount(MessagePackType type, string otherwise)
+    private ReadOnlySpan<byte> ReadBinary()
     {
-        Expect(type, otherwise);
-        try
-        {
-            var isRead = type == MessagePackType.Map ? _reader.TryReadMapHeader(out var count) : _reader.TryReadArrayHeader(out count);
-            return isRead ? (uint)count : throw Violation(EndsEarly);
-        }
-        catch (Exception e) when (IsMalformed(e))
-        {
-            throw Violation(e);
-        }
+        // The package may read a text as bytes.
+        if (Peek() != MessagePackType.Binary) throw Violation("bytes expected");
+        Advance(MessagePackPrimitives.TryReadBinary(Unread, out var bytes, out var size), size, MessagePackType.Binary, "bytes expected");
+        return bytes;
     }
 
-    // The package alone would read nil as an absent text, and a text as bytes.
-    private void Expect(MessagePackType type, string otherwise)
+    private void Advance(DecodeResult result, int size, MessagePackType expected, string otherwise)
     {
-        if (Peek() != type) throw Violation(otherwise);
+        if (result != DecodeResult.Success) throw Violation(result, expected, otherwise);
+        _position += size;
     }
 
-    private MessagePackType Peek() => MessagePackCode.ToMessagePackType(PeekCode());
+    private readonly MessagePackType Peek() => MessagePackCode.ToMessagePackType(PeekCode());
 
-    private byte PeekCode() => (int)_reader.Consumed is var at && (uint)at < (uint)_bytes.Length ? _bytes[at] : throw Violation(EndsEarly);
+    private readonly byte PeekCode() => (uint)_position < (uint)_bytes.Length ? _bytes[_position] : throw Violation(EndsEarly);
 
-    private static bool IsMalformed(Exception e) =>
-        e is EndOfStreamException or OverflowException or ArgumentOutOfRangeException or MessagePackSerializationException;
-
-    private static FormatViolationException Violation(Exception e) => new(e is OverflowException ? "number out of range" : EndsEarly);
+    // The package also reports a mismatch for a number or a length that is too large.
+    private readonly FormatViolationException Violation(DecodeResult result, MessagePackType expected, string otherwise)
+    {
+        if (Peek() != expected) return new(otherwise);
+        return new(result == DecodeResult.TokenMismatch ? "number out of range" : EndsEarly);
+    }
 
     private static FormatViolationException Violation(string what) => new(what);
 }

@@ -1,16 +1,20 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using MessagePack;
+using SerializerFoundation;
 
 namespace Membership.Serialization;
 
 /// <summary>Writes the types of the core with the MessagePack package. The package uses the shortest form, so each value has exactly one encoding.</summary>
-/// <remarks>The writer reserves memory of the output when it is created. So nothing else may use the output until <see cref="Flush"/>.</remarks>
+/// <remarks>The writer holds memory of the output, so nothing else may use the output until <see cref="Flush"/>.</remarks>
+[SuppressMessage("Design", "CA1001", Justification = "Disposing the buffer only flushes it.")]
 internal ref struct FieldWriter(IBufferWriter<byte> output)
 {
-    private MessagePackWriter _writer = new(output);
+    [SuppressMessage("Usage", "SF002", Justification = "A writer is handed on, and its former holder never uses it again. It rents no memory.")]
+    private BufferWriterWriteBuffer _writer = new(output);
 
     /// <summary>Commits all written bytes to the output.</summary>
     public void Flush() => _writer.Flush();
@@ -21,23 +25,23 @@ internal ref struct FieldWriter(IBufferWriter<byte> output)
 
     public void WriteNil() => _writer.WriteNil();
 
-    public void Write(bool value) => _writer.Write(value);
+    public void Write(bool value) => _writer.WriteBoolean(value);
 
-    public void Write(byte value) => _writer.Write(value);
+    public void Write(byte value) => _writer.WriteByte(value);
 
-    public void Write(ushort value) => _writer.Write(value);
+    public void Write(ushort value) => _writer.WriteUInt16(value);
 
-    public void Write(uint value) => _writer.Write(value);
+    public void Write(uint value) => _writer.WriteUInt32(value);
 
-    public void Write(ulong value) => _writer.Write(value);
+    public void Write(ulong value) => _writer.WriteUInt64(value);
 
-    public void Write(int value) => _writer.Write(value);
+    public void Write(int value) => _writer.WriteInt32(value);
 
-    public void Write(long value) => _writer.Write(value);
+    public void Write(long value) => _writer.WriteInt64(value);
 
-    public void Write(NetworkId value) => _writer.Write(value.Value);
+    public void Write(NetworkId value) => Write(value.Value);
 
-    public void Write(NodeId value) => _writer.Write(value.Number);
+    public void Write(NodeId value) => Write(value.Number);
 
     public void Write(NodeId? value)
     {
@@ -53,11 +57,7 @@ internal ref struct FieldWriter(IBufferWriter<byte> output)
     }
 
     /// <summary>Writes a text, or nil for null.</summary>
-    public void Write(string? value)
-    {
-        if (value is null) WriteNil();
-        else Write(value.AsSpan());
-    }
+    public void Write(string? value) => _writer.WriteString(value);
 
     /// <summary>Writes the text of an actor.</summary>
     public void Write(Actor value)
@@ -66,31 +66,22 @@ internal ref struct FieldWriter(IBufferWriter<byte> output)
         Write((ReadOnlySpan<char>)text[..value.Format(text)]);
     }
 
-    // The package does not accept spans on the stack, because its parameters are not scoped. So it writes the header, and these methods copy the content.
-
     /// <summary>Writes a text.</summary>
     public void Write(scoped ReadOnlySpan<char> value)
     {
         var isAscii = Ascii.IsValid(value);
         var length = isAscii ? value.Length : Encoding.UTF8.GetByteCount(value);
-        _writer.WriteStringHeader(length);
+        MessagePackPrimitives.TryWriteStringHeader(_writer.GetSpan(1 + sizeof(uint)), length, out var header);
+        _writer.Advance(header);
         if (isAscii) Ascii.FromUtf16(value, _writer.GetSpan(length), out _);
         else Encoding.UTF8.GetBytes(value, _writer.GetSpan(length));
         _writer.Advance(length);
     }
 
     /// <summary>Writes a constant UTF-8 text.</summary>
-    public void WriteName(scoped ReadOnlySpan<byte> name)
-    {
-        _writer.WriteStringHeader(name.Length);
-        Copy(name);
-    }
+    public void WriteName(scoped ReadOnlySpan<byte> name) => _writer.WriteString(name);
 
-    public void Write(scoped ReadOnlySpan<byte> value)
-    {
-        _writer.WriteBinHeader(value.Length);
-        Copy(value);
-    }
+    public void Write(scoped ReadOnlySpan<byte> value) => _writer.WriteBinary(value);
 
     public void Write(PublicKey value)
     {
@@ -119,11 +110,5 @@ internal ref struct FieldWriter(IBufferWriter<byte> output)
         BinaryPrimitives.WriteUInt64BigEndian(bytes, high);
         BinaryPrimitives.WriteUInt64BigEndian(bytes[sizeof(ulong)..], low);
         Write(bytes);
-    }
-
-    private void Copy(scoped ReadOnlySpan<byte> bytes)
-    {
-        bytes.CopyTo(_writer.GetSpan(bytes.Length));
-        _writer.Advance(bytes.Length);
     }
 }

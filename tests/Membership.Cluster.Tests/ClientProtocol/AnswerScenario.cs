@@ -56,7 +56,7 @@ internal sealed class AnswerScenario(WireClient client, uint lastNode, int lastN
         yield return Admin("create_network", ("node_id", _owner.Id), ("name", "open"), ("join_rule", "open"), ("enterprise", true));
         yield return Admin(
             "create_network", ("node_id", _owner.Id), ("name", "closed"), ("join_rule", "token"), ("token", "t"), ("network_admin_token", "net"),
-            ("rules", JsonDocument.Parse(Rules).RootElement), ("expr_policy", Policy(0)));
+            ("rules", JsonElement.Parse(Rules)), ("expr_policy", Policy(0)));
         yield return Admin("create_network", ("node_id", _owner.Id), ("name", "closed"), ("join_rule", "open"));
         yield return client.Signed(_owner, "rename_network", ("network_id", _closed), ("name", "park"));
         yield return Admin("set_network_enterprise", ("network_id", _closed), ("enterprise", true));
@@ -244,7 +244,7 @@ internal sealed class AnswerScenario(WireClient client, uint lastNode, int lastN
 
     private string Join(WireNode node, int network) => client.Signed(node, "join_network", ("node_id", node.Id), ("network_id", network));
 
-    private static JsonElement Policy(int number) => JsonDocument.Parse($$"""{"version":1,"rules":[{{number}}]}""").RootElement;
+    private static JsonElement Policy(int number) => JsonElement.Parse($$"""{"version":1,"rules":[{{number}}]}""");
 
     private static WireNode New(uint id) => new(id, WireNode.NewKey());
 }

@@ -61,7 +61,7 @@ internal static class Expected
     /// <summary>Asserts that the answer is a success of this command with a revision and exactly these fields.</summary>
     public static void Success(string type, string fields, JsonElement answer)
     {
-        var expected = JsonDocument.Parse($$"""{"type":"{{type}}_ok","revision":"*"{{(fields.Length > 0 ? "," : "")}}{{fields}}}""").RootElement;
+        var expected = JsonElement.Parse($$"""{"type":"{{type}}_ok","revision":"*"{{(fields.Length > 0 ? "," : "")}}{{fields}}}""");
         Assert.True(Matches(expected, answer), $"expected {expected}\nanswered {answer}");
     }
 

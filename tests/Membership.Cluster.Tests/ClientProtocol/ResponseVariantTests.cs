@@ -87,7 +87,7 @@ public sealed class ResponseVariantTests(ITestOutputHelper output)
         await AdminAsync(
             "create_network", """ "network_id":2,"name":"garden","join_rule":"token","enterprise":true,"managed":true """,
             ("node_id", alice.Id), ("name", "garden"), ("join_rule", "token"), ("token", "t"), ("network_admin_token", "net"), ("enterprise", true),
-            ("rules", JsonDocument.Parse(Rules).RootElement), ("expr_policy", JsonDocument.Parse(Policy).RootElement));
+            ("rules", JsonElement.Parse(Rules)), ("expr_policy", JsonElement.Parse(Policy)));
         await SignedAsync(alice, "rename_network", """ "network_id":2,"name":"park" """, ("network_id", 2), ("name", "park"));
         await AdminAsync("set_network_enterprise", """ "network_id":1,"enterprise":true """, ("network_id", 1), ("enterprise", true));
         await SignedAsync(alice, "set_join_rule", """ "network_id":2,"join_rule":"token" """, ("network_id", 2), ("join_rule", "token"), ("token", "u"));
@@ -98,7 +98,7 @@ public sealed class ResponseVariantTests(ITestOutputHelper output)
         await SignedAsync(
             alice, "set_network_policy", """ "network_id":2,"max_members":9,"allowed_ports":[22,443],"description":"d" """,
             ("network_id", 2), ("max_members", 9), ("description", "d"));
-        await SignedAsync(alice, "set_expr_policy", """ "network_id":1 """, ("network_id", 1), ("expr_policy", JsonDocument.Parse(Policy).RootElement));
+        await SignedAsync(alice, "set_expr_policy", """ "network_id":1 """, ("network_id", 1), ("expr_policy", JsonElement.Parse(Policy)));
         await SignedAsync(alice, "set_expr_policy", """ "network_id":1,"cleared":true """, ("network_id", 1), ("expr_policy", ""));
         object[] roles = [new { external_id = "bob@x", role = "admin" }];
         await AdminAsync("set_rbac_preassignments", """ "network_id":2,"count":1 """, ("network_id", 2), ("roles", roles));

@@ -47,7 +47,7 @@ public sealed class SameAnswersTests(ITestOutputHelper output)
         using var there = await group.ConnectAsync(leader);
         using var here = await group.ConnectAsync(follower);
         var (owner, member) = (await there.RegisterAsync(), await there.RegisterAsync());
-        var policy = JsonDocument.Parse("""{"version":1,"rules":[1]}""").RootElement;
+        var policy = JsonElement.Parse("""{"version":1,"rules":[1]}""");
         await there.AskAsync(WireClient.Admin("create_network", ("node_id", owner.Id), ("name", "ops"), ("join_rule", "open"), ("expr_policy", policy)));
         await group.Replicas.AgreeAsync(leader.Status.Revision);
 

@@ -86,7 +86,7 @@ internal sealed class WireClient : IDisposable
         await _tcp.GetStream().ReadExactlyAsync(header, limit.Token);
         var content = new byte[BinaryPrimitives.ReadInt32BigEndian(header)];
         await _tcp.GetStream().ReadExactlyAsync(content, limit.Token);
-        return JsonDocument.Parse(content).RootElement;
+        return JsonElement.Parse(content);
     }
 
     public async Task<JsonElement> AskAsync(string request)

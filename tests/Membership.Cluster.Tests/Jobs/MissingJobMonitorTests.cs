@@ -2,6 +2,7 @@ using System.Buffers;
 using Membership.Replication.Jobs;
 using Membership.Replication.Transport;
 using MessagePack;
+using SerializerFoundation;
 using Xunit;
 
 namespace Membership.Cluster.Tests.Jobs;
@@ -64,7 +65,7 @@ public sealed class MissingJobMonitorTests
     private static PeerStatus Leader(string id, params string[] jobs)
     {
         var bytes = new ArrayBufferWriter<byte>();
-        var writer = new MessagePackWriter(bytes);
+        var writer = new BufferWriterWriteBuffer(bytes);
         PeerStatus.ShortFormat.Write(ref writer, new() { ReplicaId = id, Incarnation = 1, IsLeader = true, Jobs = jobs });
         writer.Flush();
         return Read(bytes.WrittenMemory);
@@ -72,7 +73,7 @@ public sealed class MissingJobMonitorTests
 
     private static PeerStatus Read(ReadOnlyMemory<byte> bytes)
     {
-        var reader = new MessagePackReader(bytes);
+        var reader = new ReadOnlySpanReadBuffer(bytes.Span);
         return PeerStatus.ShortFormat.Read(ref reader);
     }
 

@@ -43,7 +43,7 @@ internal sealed class ForeignClient : IDisposable
         await _tcp.GetStream().ReadExactlyAsync(header, limit.Token);
         var answer = new byte[BinaryPrimitives.ReadInt32BigEndian(header)];
         await _tcp.GetStream().ReadExactlyAsync(answer, limit.Token);
-        return JsonDocument.Parse(answer).RootElement;
+        return JsonElement.Parse(answer);
     }
 
     public void Dispose() => _tcp.Dispose();

@@ -51,7 +51,7 @@ public sealed class SampleTelemetryTests
 
         using var health = JsonDocument.Parse(await http.GetStringAsync("/health/ready"));
         Assert.Equal("ok", health.RootElement.GetProperty("checks").GetProperty("membership-ready").GetProperty("has_leader").GetString());
-        Assert.Equal("Healthy", JsonDocument.Parse(await http.GetStringAsync("/health/live")).RootElement.GetProperty("status").GetString());
+        Assert.Equal("Healthy", JsonElement.Parse(await http.GetStringAsync("/health/live")).GetProperty("status").GetString());
 
         await Wait.UntilAsync(() => collector.BytesOf("/v1/traces") > 0 && collector.BytesOf("/v1/logs") > 0, "traces and logs");
 

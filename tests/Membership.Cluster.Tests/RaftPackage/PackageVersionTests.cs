@@ -6,12 +6,12 @@ using Xunit;
 
 namespace Membership.Cluster.Tests.RaftPackage;
 
-/// <summary>The package versions that these tests were written for, and MessagePack's default security.</summary>
+/// <summary>The package versions that these tests were written for.</summary>
 public sealed class PackageVersionTests
 {
     [Theory]
     [InlineData(typeof(WriteAheadLog), PackageVersion.Tested)]
-    [InlineData(typeof(MessagePackSerializer), "2.5.315")]
+    [InlineData(typeof(MessagePackSerializer), "4.1.2")]
     public void Package_versions_are_the_tested_ones(Type type, string version)
     {
         var informational = type.Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion;
@@ -25,13 +25,5 @@ public sealed class PackageVersionTests
         var log = new TestLog(null);
         foreach (var version in new[] { PackageVersion.Loaded, "6.14.0" }) PackageVersion.Report(version, log.For("r1").CreateLogger("start"));
         Assert.Contains("DotNext 6.14.0", Assert.Single(log.Events).Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void MessagePack_trusts_its_input_by_default()
-    {
-        Assert.Same(MessagePackSecurity.TrustedData, MessagePackSerializerOptions.Standard.Security);
-        Assert.False(MessagePackSecurity.TrustedData.HashCollisionResistant);
-        Assert.True(MessagePackSecurity.UntrustedData.HashCollisionResistant);
     }
 }

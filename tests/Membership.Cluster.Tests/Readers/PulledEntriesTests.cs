@@ -2,6 +2,7 @@ using System.Buffers;
 using Membership.Replication.Storage;
 using Membership.Replication.Transport;
 using MessagePack;
+using SerializerFoundation;
 using Xunit;
 
 namespace Membership.Cluster.Tests.Readers;
@@ -42,7 +43,7 @@ public sealed class PulledEntriesTests
     private static byte[] Write(RaftEntry[] entries)
     {
         var output = new ArrayBufferWriter<byte>();
-        var writer = new MessagePackWriter(output);
+        var writer = new BufferWriterWriteBuffer(output);
         PulledEntries.Format.Write(ref writer, (entries, true));
         writer.Flush();
         return output.WrittenSpan.ToArray();

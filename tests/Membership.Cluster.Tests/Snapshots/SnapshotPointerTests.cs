@@ -1,6 +1,7 @@
 using System.Buffers;
 using Membership.Replication.Storage;
 using MessagePack;
+using SerializerFoundation;
 using Xunit;
 
 namespace Membership.Cluster.Tests.Snapshots;
@@ -55,10 +56,10 @@ public sealed class SnapshotPointerTests
     public void A_newer_format_is_distinguished_from_invalid_data()
     {
         var output = new ArrayBufferWriter<byte>();
-        var w = new MessagePackWriter(output);
+        var w = new BufferWriterWriteBuffer(output);
         w.WriteArrayHeader(2);
-        w.Write(SnapshotPointer.Newest + 1);
-        w.Write("something new");
+        w.WriteUInt32(SnapshotPointer.Newest + 1);
+        w.WriteString("something new");
         w.Flush();
         Assert.Throws<UnsupportedFormatException>(() => Decode(output.WrittenSpan.ToArray()));
     }

@@ -5,6 +5,7 @@ using Membership.Cluster.Tests.Support;
 using Membership.Replication.Transport;
 using MessagePack;
 using Microsoft.Extensions.Time.Testing;
+using SerializerFoundation;
 using Xunit;
 
 namespace Membership.Cluster.Tests.Transport;
@@ -248,15 +249,15 @@ public sealed class HostileBytesTests
     private static byte[] Message(int count, string member, string? value = null, int id = 1, byte[]? arguments = null)
     {
         var bytes = new ArrayBufferWriter<byte>();
-        var w = new MessagePackWriter(bytes);
+        var w = new BufferWriterWriteBuffer(bytes);
         w.WriteMapHeader(count);
-        w.Write("jsonrpc");
-        w.Write("2.0");
-        w.Write("id");
-        w.Write(id);
-        w.Write(member);
-        w.Write(value);
-        if (arguments is not null) w.Write("params");
+        w.WriteString("jsonrpc");
+        w.WriteString("2.0");
+        w.WriteString("id");
+        w.WriteInt32(id);
+        w.WriteString(member);
+        w.WriteString(value);
+        if (arguments is not null) w.WriteString("params");
         if (arguments is not null) w.WriteRaw(arguments);
         w.Flush();
         return Framed(bytes.WrittenSpan.ToArray());

@@ -31,7 +31,7 @@ public sealed class ListingTests
             Assert.Contains("é 語", form, StringComparison.Ordinal);
         }
 
-        Assert.Equal(Text, JsonDocument.Parse(forms[1]).RootElement.GetProperty("text").GetString());
+        Assert.Equal(Text, JsonElement.Parse(forms[1]).GetProperty("text").GetString());
     }
 
     [Fact]

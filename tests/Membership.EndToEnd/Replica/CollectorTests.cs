@@ -36,7 +36,6 @@ public sealed class CollectorTests
     }
 
     [Theory]
-    [InlineData($"{Otlp}HEADERS=key=secret%2Cb", "")]
     [InlineData($"{Otlp}HEADERS=key:secret", "")]
     [InlineData($"{Otlp}HEADERS=key:secret==", "")]
     [InlineData($"{Otlp}TIMEOUT=0", "")]
@@ -69,7 +68,7 @@ public sealed class CollectorTests
         using var collector = new TcpListener(IPAddress.Loopback, 0);
         collector.Start();
 
-        var plan = PlanOf(null, $"{Otlp}ENDPOINT=http://{collector.LocalEndpoint} {Otlp}PROTOCOL={protocol} {Otlp}HEADERS=Authorization=Basic%20eA==,b=2");
+        var plan = PlanOf(null, $"{Otlp}ENDPOINT=http://{collector.LocalEndpoint} {Otlp}PROTOCOL={protocol} {Otlp}HEADERS=Authorization=Basic%20eA==,b=2%2C3");
 
         Assert.Empty(plan.Problems);
         Assert.NotNull(plan.Metrics);

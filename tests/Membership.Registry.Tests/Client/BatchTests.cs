@@ -133,7 +133,12 @@ public sealed class BatchTests
     private async Task<T> EndAsync<T>(Task<T> batch, TimeSpan timeout)
     {
         await Wait.UntilAsync(() => _time.GetUtcNow() - _time.Start >= timeout, "the timeout");
-        for (var i = 0; i < 20 && await Task.WhenAny(batch, Task.Delay(200)) != batch; i++) _time.Advance(timeout / 20);
+        for (var i = 0; i < 20 && !batch.IsCompleted; i++)
+        {
+            await ((Task)batch).WaitAsync(TimeSpan.FromMilliseconds(200)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!batch.IsCompleted) _time.Advance(timeout / 20);
+        }
+
         return await batch.WaitAsync(Wait.Limit);
     }
 }

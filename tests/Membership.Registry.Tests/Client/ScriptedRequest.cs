@@ -10,8 +10,8 @@ internal sealed class ScriptedRequest
     public ScriptedRequest(int connection, string text)
     {
         (Connection, Text) = (connection, text);
-        Fields = JsonDocument.Parse(text).RootElement;
-        if (Word("type") == "signed") Fields = JsonDocument.Parse(Fields.GetProperty("payload").GetBytesFromBase64()).RootElement;
+        Fields = JsonElement.Parse(text);
+        if (Word("type") == "signed") Fields = JsonElement.Parse(Fields.GetProperty("payload").GetBytesFromBase64());
     }
 
     /// <summary>The number of the connection, starting with 1.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Json.Schema;
@@ -36,9 +37,11 @@ internal static partial class DocumentedSchemas
     {
         lock (Evaluating)
         {
-            if (!Known.TryGetValue(component, out var schema)) Known[component] = schema = JsonSchema.FromText(Close(Components[component])!.ToJsonString());
-            if (schema.Evaluate(value).IsValid) return null;
-            var wrong = schema.Evaluate(value, new() { OutputFormat = OutputFormat.List }).Details.Where(detail => detail.HasErrors);
+            var schema = Known.GetValueOrDefault(component)
+                ?? (Known[component] = JsonSchema.FromText(Close(Components[component])!.ToJsonString(), new() { Dialect = Dialect.Draft202012 }));
+            var element = JsonElement.Parse(value?.ToJsonString() ?? "null");
+            if (schema.Evaluate(element).IsValid) return null;
+            var wrong = schema.Evaluate(element, new() { OutputFormat = OutputFormat.List }).Details!.Where(detail => detail.Errors is { Count: > 0 });
             return $"{value?.ToJsonString()} is not a {component}: {string.Join("; ", wrong.Select(one => $"{one.InstanceLocation} {one.Errors!.Values.First()}"))}";
         }
     }

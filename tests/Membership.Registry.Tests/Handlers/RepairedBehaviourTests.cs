@@ -21,7 +21,7 @@ public sealed class RepairedBehaviourTests(SharedReplica shared)
         await using var host = await ReplicaHost.StartAsync();
         var client = host.Client();
         var (owner, guest) = (await client.RegisterAsync(), await client.RegisterAsync());
-        var rules = System.Text.Json.JsonDocument.Parse(Rules).RootElement;
+        var rules = System.Text.Json.JsonElement.Parse(Rules);
         var net = await client.CreateAsync(owner, ("join_rule", "invite"), ("enterprise", true), ("rules", rules));
         (string, object?)[] target = [("network_id", net), ("target_node_id", guest.Id)];
         Ok(await client.SignedAsync(owner, "invite_to_network", [.. target, ("inviter_id", owner.Id)]));
@@ -239,7 +239,7 @@ public sealed class RepairedBehaviourTests(SharedReplica shared)
     public async Task Join_and_accept_return_the_documents_of_the_network()
     {
         var (owner, guest) = (await _client.RegisterAsync(), await _client.RegisterAsync());
-        var rules = System.Text.Json.JsonDocument.Parse(Rules).RootElement;
+        var rules = System.Text.Json.JsonElement.Parse(Rules);
         var policy = new { version = 1, rules = Tag };
         var net = await _client.CreateAsync(owner, ("enterprise", true), ("rules", rules), ("expr_policy", policy));
         AssertTellsAll(Ok(await _client.SignedAsync(guest, "join_network", ("node_id", guest.Id), ("network_id", net))));

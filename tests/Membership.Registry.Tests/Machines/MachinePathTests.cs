@@ -240,7 +240,7 @@ public sealed class MachinePathTests : IDisposable
         Assert.Contains("Accept: text/event-stream", _host.Requests.ElementAt(1).Headers, StringComparison.Ordinal);
     }
 
-    // .NET 11 nests a certificate error one level deeper than .NET 10.
+    // .NET nests a certificate error several levels deep.
     [Theory]
     [InlineData(0)]
     [InlineData(1)]

@@ -10,12 +10,12 @@ internal static class VectorFile
     /// <summary>Returns the entries of a list as JSON, so that a failed test shows its entry.</summary>
     public static TheoryData<string> Entries(string list) => [.. Root.GetProperty(list).EnumerateArray().Select(entry => entry.GetRawText())];
 
-    public static JsonElement Parse(string entry) => JsonDocument.Parse(entry).RootElement;
+    public static JsonElement Parse(string entry) => JsonElement.Parse(entry);
 
     public static string Text(this JsonElement entry, string name) => entry.GetProperty(name).GetString()!;
 
     public static byte[] Hex(this JsonElement entry, string name) => Convert.FromHexString(entry.Text(name));
 
     private static JsonElement Load() =>
-        JsonDocument.Parse(File.ReadAllBytes(Path.Combine(AppContext.BaseDirectory, "Vectors", "vectors.json"))).RootElement;
+        JsonElement.Parse(File.ReadAllBytes(Path.Combine(AppContext.BaseDirectory, "Vectors", "vectors.json")));
 }

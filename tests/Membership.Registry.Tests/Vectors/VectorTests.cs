@@ -36,7 +36,7 @@ public sealed class VectorTests
         var keyId = uint.Parse(expected.GetProperty("signatures")[0].Text("keyid"), System.Globalization.CultureInfo.InvariantCulture);
         var written = new ArrayBufferWriter<byte>();
         SignedEnvelope.Sign(payload, new(keyId), key).WriteTo(written);
-        Assert.Equal(JsonSerializer.Serialize(expected), JsonSerializer.Serialize(JsonDocument.Parse(written.WrittenMemory).RootElement));
+        Assert.Equal(JsonSerializer.Serialize(expected), JsonSerializer.Serialize(JsonElement.Parse(written.WrittenSpan)));
     }
 
     [Theory]

@@ -5,6 +5,7 @@ using Membership.Audit;
 using Membership.Events;
 using Membership.Serialization;
 using MessagePack;
+using SerializerFoundation;
 
 namespace Membership.Tests.Scenarios;
 
@@ -33,7 +34,7 @@ internal sealed class OutcomeText(ScenarioNames names)
         var attributes = new AttributeWriter(new FieldWriter(bytes));
         e.Describe(ref attributes);
         attributes.Flush();
-        var reader = new MessagePackReader(bytes.WrittenMemory);
+        var reader = new ReadOnlySpanReadBuffer(bytes.WrittenSpan);
         var text = e.Action;
         for (var left = reader.ReadMapHeader(); left > 0; left--)
         {
@@ -96,9 +97,9 @@ internal sealed class OutcomeText(ScenarioNames names)
 
     private static string End(ulong seconds) => seconds == 0 ? "never" : ScenarioTime.ToText((long)seconds * 1000);
 
-    private string Value(string name, ref MessagePackReader r)
+    private string Value(string name, ref ReadOnlySpanReadBuffer r)
     {
-        switch (r.NextMessagePackType)
+        switch (MessagePackCode.ToMessagePackType(r.GetUnreadSpan()[0]))
         {
             case MessagePackType.Boolean:
                 return r.ReadBoolean() ? "true" : "false";

@@ -143,7 +143,7 @@ internal sealed class Day(Site site, int machines, TimeSpan length)
             .ToArray();
         var text = $"Peaks of {name} in each tenth of the day, in MiB: {string.Join(' ', peaks.Select(peak => $"{peak / 1048576.0:0.0}"))}.";
         Console.WriteLine(text);
-        var hasGrown = length >= MeasuredFrom && peaks[8..].Max() > GrowthMax * peaks[6..8].Max();
+        var hasGrown = length >= MeasuredFrom && peaks.Skip(8).Max() > GrowthMax * peaks.Take(6..8).Max();
         if (hasGrown || peaks.Max() is 0 || peaks.Max() > max) _ledger.Faults.Enqueue(text);
     }
 }

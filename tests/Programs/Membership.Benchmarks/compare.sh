@@ -106,7 +106,7 @@ sync
 
 for name in $benchmarks; do
   echo "== $name, after $SECONDS s" >&2
-  "$project/bin/Release/net10.0/Membership.Benchmarks" "$name" ${quick[@]+"${quick[@]}"} >"$sections/$name" 2>"$sections/$name.errors" ||
+  "$project/bin/Release/net11.0/Membership.Benchmarks" "$name" ${quick[@]+"${quick[@]}"} >"$sections/$name" 2>"$sections/$name.errors" ||
     { failed+=("$name"); echo "FAILED: $name" >&2; tail -20 "$sections/$name.errors" >&2; }
   grep -h '^figure ' "$sections/$name"
 done

@@ -43,7 +43,8 @@ internal sealed class Agent : IAsyncDisposable
         while (true)
         {
             foreach (var agent in agents) agent.Publish(round);
-            if (await Task.WhenAny(input, Task.Delay(PublicationInterval)) != input) continue;
+            await ((Task)input).WaitAsync(PublicationInterval).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!input.IsCompleted) continue;
             if (await input is not { } line) break;
             var words = line.Split(' ');
             if (words is ["start", var name, var joinKey]) agents.Add(new(name, joinKey, folder, hosts));

@@ -7,7 +7,7 @@ namespace Membership.Client.Storage;
 namespace Membership.Replication.Storage;
 #endif
 
-/// <summary>Flushes files and reports every failure. The flush of .NET 10 ignores the errors of fsync, so the analyzer bans it everywhere else.</summary>
+/// <summary>Flushes files and folders, and reports every failure. The analyzer bans the flush of .NET everywhere else.</summary>
 internal static class DataSync
 {
 #pragma warning disable RS0030 // FlushWrittenThrough completes such writes.
@@ -53,7 +53,7 @@ internal static class DataSync
     {
         if (OperatingSystem.IsWindows())
         {
-#pragma warning disable RS0030 // On Windows, it reports errors.
+#pragma warning disable RS0030 // Windows has no fsync.
             RandomAccess.FlushToDisk(file);
 #pragma warning restore RS0030
             return;

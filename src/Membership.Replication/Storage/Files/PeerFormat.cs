@@ -1,4 +1,5 @@
 using MessagePack;
+using SerializerFoundation;
 
 namespace Membership.Replication.Storage;
 
@@ -11,9 +12,9 @@ internal static class PeerFormat
     {
         try
         {
-            var reader = new MessagePackReader(bytes);
+            var reader = new ReadOnlySpanReadBuffer(bytes.Span);
             var value = read(ref reader);
-            return reader.End ? value : throw new InvalidDataException("bytes after the end");
+            return reader.BytesRemaining == 0 ? value : throw new InvalidDataException("bytes after the end");
         }
         catch (Exception e) when (IsMalformed(e))
         {
@@ -21,28 +22,15 @@ internal static class PeerFormat
         }
     }
 
-    /// <summary>Reads bytes without copying them. The result refers to the memory of the reader.</summary>
-    public static ReadOnlyMemory<byte> ReadBytesInPlace(ref MessagePackReader r)
-    {
-        var bytes = r.ReadBytes() ?? throw new InvalidDataException("bytes missing");
-        // The reader works on contiguous memory, so each part is contiguous, too.
-        return bytes.First;
-    }
-
     /// <summary>Reads the header of an array that must have exactly this number of items.</summary>
-    public static void ReadArrayHeaderOf(ref MessagePackReader r, int count)
+    public static void ReadArrayHeaderOf(ref ReadOnlySpanReadBuffer r, int count)
     {
         if (r.ReadArrayHeader() != count) throw new InvalidDataException($"not {count} fields");
     }
 
-    // For a length above 2 GiB, the MessagePack package computes a negative length and throws ArgumentOutOfRangeException later.
-    private static bool IsMalformed(Exception e) => e
-        is InvalidDataException
-        or MessagePackSerializationException
-        or EndOfStreamException
-        or OverflowException
-        or ArgumentOutOfRangeException;
+    // The id of a trace reports a wrong length as an argument that is out of range.
+    private static bool IsMalformed(Exception e) => e is InvalidDataException or MessagePackSerializationException or ArgumentOutOfRangeException;
 
     /// <summary>Reads a value.</summary>
-    public delegate T ValueReader<out T>(ref MessagePackReader reader);
+    public delegate T ValueReader<out T>(ref ReadOnlySpanReadBuffer reader);
 }

@@ -3,6 +3,7 @@ using DotNext.IO;
 using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 using Membership.Replication.Transport;
 using MessagePack;
+using SerializerFoundation;
 
 namespace Membership.Replication.Storage;
 
@@ -31,14 +32,14 @@ internal sealed record SnapshotPointer(long Index, long Term, long Length, Snaps
     public byte[] Encode()
     {
         var output = new ArrayBufferWriter<byte>(128);
-        var w = new MessagePackWriter(output);
+        var w = new BufferWriterWriteBuffer(output);
         w.WriteArrayHeader(Fields);
-        w.Write(Newest);
-        w.Write(Index);
-        w.Write(Term);
-        w.Write(Length);
-        w.Write(Hash.ToArray());
-        w.Write(Sender);
+        w.WriteUInt32(Newest);
+        w.WriteInt64(Index);
+        w.WriteInt64(Term);
+        w.WriteInt64(Length);
+        w.WriteBinary(Hash.ToArray());
+        w.WriteString(Sender);
         w.Flush();
         return output.WrittenSpan.ToArray();
     }
@@ -52,7 +53,7 @@ internal sealed record SnapshotPointer(long Index, long Term, long Length, Snaps
         return PeerFormat.Read(bytes.ToArray(), "snapshot pointer", Read);
     }
 
-    private static SnapshotPointer Read(ref MessagePackReader r)
+    private static SnapshotPointer Read(ref ReadOnlySpanReadBuffer r)
     {
         var fields = r.ReadArrayHeader();
         if (fields < 1) throw new InvalidDataException("no fields");
@@ -66,19 +67,19 @@ internal sealed record SnapshotPointer(long Index, long Term, long Length, Snaps
         return pointer;
     }
 
-    private static long ReadPositive(ref MessagePackReader r, string field)
+    private static long ReadPositive(ref ReadOnlySpanReadBuffer r, string field)
     {
         var value = r.ReadInt64();
         return value > 0 ? value : throw new InvalidDataException($"{field} {value}");
     }
 
-    private static SnapshotHash ReadHash(ref MessagePackReader r)
+    private static SnapshotHash ReadHash(ref ReadOnlySpanReadBuffer r)
     {
-        var hash = PeerFormat.ReadBytesInPlace(ref r);
-        return hash.Length == SnapshotHash.Length ? new(hash.Span) : throw new InvalidDataException($"a hash of {hash.Length} bytes");
+        var hash = r.ReadBinary();
+        return hash.Length == SnapshotHash.Length ? new(hash) : throw new InvalidDataException($"a hash of {hash.Length} bytes");
     }
 
-    private static string ReadSender(ref MessagePackReader r)
+    private static string ReadSender(ref ReadOnlySpanReadBuffer r)
     {
         var sender = r.ReadString();
         return sender is { Length: >= 1 and <= SenderLengthMax } ? sender : throw new InvalidDataException("sender");

@@ -2,11 +2,12 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using MessagePack;
+using SerializerFoundation;
 
 namespace Membership.Replication.Transport;
 
 /// <summary>Writes a value in the MessagePack format.</summary>
-internal delegate void ValueWriter(ref MessagePackWriter writer);
+internal delegate void ValueWriter(ref BufferWriterWriteBuffer writer);
 
 /// <summary>
 /// Sends messages. The length of each message, in four bytes, comes before the message. Messages that are added during a write are sent together in the next
@@ -47,7 +48,7 @@ internal sealed class MessageSender(Stream stream)
         var begin = _waiting.WrittenCount;
         _waiting.GetSpan(HeaderLength);
         _waiting.Advance(HeaderLength);
-        var writer = new MessagePackWriter(_waiting);
+        var writer = new BufferWriterWriteBuffer(_waiting);
         write(ref writer);
         writer.Flush();
         var header = MemoryMarshal.AsMemory(_waiting.WrittenMemory).Span[begin..];

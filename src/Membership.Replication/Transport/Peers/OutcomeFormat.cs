@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Membership.Replication.Storage;
 using MessagePack;
+using SerializerFoundation;
 
 namespace Membership.Replication.Transport;
 
@@ -17,21 +18,21 @@ internal static class OutcomeFormat
     private const int FieldsOfResults = 5;
     private const int FieldsOfRefusedTransaction = FieldsOfTransaction + FieldsOfResults;
 
-    public static void Write(ref MessagePackWriter w, in Outcome outcome)
+    public static void Write(ref BufferWriterWriteBuffer w, in Outcome outcome)
     {
         var hasResults = outcome.Results != default && (outcome.Transaction is null || !outcome.IsOk);
         w.WriteArrayHeader((outcome.Transaction is null ? FieldsWithoutResults : FieldsOfTransaction) + (hasResults ? FieldsOfResults : 0));
-        w.Write((ushort)outcome.Code);
-        w.Write(outcome.Revision);
-        w.Write(outcome.Repeated);
+        w.WriteUInt16((ushort)outcome.Code);
+        w.WriteUInt64(outcome.Revision);
+        w.WriteBoolean(outcome.Repeated);
         if (outcome.Transaction is { } transaction) Write(ref w, transaction);
         if (hasResults) Write(ref w, outcome.Results);
     }
 
-    private static void Write(ref MessagePackWriter w, TransactionOutcome transaction)
+    private static void Write(ref BufferWriterWriteBuffer w, TransactionOutcome transaction)
     {
-        w.Write(transaction.FailedStep ?? -1);
-        w.Write(transaction.FailedCondition ?? -1);
+        w.WriteInt32(transaction.FailedStep ?? -1);
+        w.WriteInt32(transaction.FailedCondition ?? -1);
         w.WriteArrayHeader(transaction.Steps.Length);
         foreach (var results in transaction.Steps)
         {
@@ -40,17 +41,17 @@ internal static class OutcomeFormat
         }
     }
 
-    private static void Write(ref MessagePackWriter w, in MutationResults results)
+    private static void Write(ref BufferWriterWriteBuffer w, in MutationResults results)
     {
-        w.Write(results.Node.Value);
-        w.Write(results.Network.Value);
-        w.Write((byte)results.Role);
-        w.Write(results.Number);
-        w.Write(results.Flag);
+        w.WriteUInt32(results.Node.Value);
+        w.WriteUInt16(results.Network.Value);
+        w.WriteByte((byte)results.Role);
+        w.WriteUInt32(results.Number);
+        w.WriteBoolean(results.Flag);
     }
 
     /// <exception cref="InvalidDataException">The outcome has another format.</exception>
-    public static Outcome Read(ref MessagePackReader r)
+    public static Outcome Read(ref ReadOnlySpanReadBuffer r)
     {
         var fields = r.ReadArrayHeader();
         if (fields is not (FieldsWithoutResults or FieldsOfTransaction or Fields or FieldsOfRefusedTransaction))
@@ -63,7 +64,7 @@ internal static class OutcomeFormat
         return new(code, revision, results, repeated) { Transaction = transaction };
     }
 
-    private static TransactionOutcome ReadTransaction(ref MessagePackReader r)
+    private static TransactionOutcome ReadTransaction(ref ReadOnlySpanReadBuffer r)
     {
         var (step, condition) = (r.ReadInt32(), r.ReadInt32());
         var steps = ImmutableArray.CreateBuilder<MutationResults>();
@@ -76,7 +77,7 @@ internal static class OutcomeFormat
         return new() { FailedStep = step < 0 ? null : step, FailedCondition = condition < 0 ? null : condition, Steps = steps.DrainToImmutable() };
     }
 
-    private static MutationResults ReadResults(ref MessagePackReader r)
+    private static MutationResults ReadResults(ref ReadOnlySpanReadBuffer r)
     {
         var node = new NodeId(r.ReadUInt32());
         var network = new NetworkId(r.ReadUInt16());

@@ -1,4 +1,5 @@
 using MessagePack;
+using SerializerFoundation;
 
 namespace Membership.Replication.Transport;
 
@@ -11,7 +12,7 @@ internal sealed class PeerRecord<T>(T empty)
 {
     private readonly List<Member> _members = [];
 
-    private delegate T MemberReader(ref MessagePackReader reader, T record);
+    private delegate T MemberReader(ref ReadOnlySpanReadBuffer reader, T record);
 
     /// <summary>Adds a member. The members are written in the order in which they were added.</summary>
     /// <param name="name">The name on the wire.</param>
@@ -33,20 +34,20 @@ internal sealed class PeerRecord<T>(T empty)
         (ref w, record) => Write(ref w, record, omitsDefaults),
         (ref r) => Read(ref r) is var record && findProblem?.Invoke(record) is { } problem ? throw new InvalidDataException(problem) : record);
 
-    private void Write(ref MessagePackWriter w, T record, bool omitsDefaults)
+    private void Write(ref BufferWriterWriteBuffer w, T record, bool omitsDefaults)
     {
         var members = omitsDefaults ? Written(record) : _members;
         w.WriteMapHeader(members.Count);
         foreach (var member in members)
         {
-            w.Write(member.Name);
+            w.WriteString(member.Name);
             member.Write(ref w, record);
         }
     }
 
     private List<Member> Written(T record) => _members.FindAll(member => !member.IsDefault(record));
 
-    private T Read(ref MessagePackReader r)
+    private T Read(ref ReadOnlySpanReadBuffer r)
     {
         var record = empty;
         for (var left = r.ReadMapHeader(); left > 0; left--) record = ReaderOf(r.ReadString())(ref r, record);

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Membership.Replication.Storage;
 using MessagePack;
+using SerializerFoundation;
 
 namespace Membership.Replication.Transport;
 
@@ -11,20 +12,20 @@ namespace Membership.Replication.Transport;
 internal sealed record PeerValue<T>(PeerValue<T>.Writer Write, PeerFormat.ValueReader<T> Read, int Count = 1)
 {
     /// <summary>Writes a value.</summary>
-    public delegate void Writer(ref MessagePackWriter writer, T value);
+    public delegate void Writer(ref BufferWriterWriteBuffer writer, T value);
 }
 
 /// <summary>The formats of simple values, and the means to combine formats.</summary>
 internal static class PeerValues
 {
-    public static readonly PeerValue<bool> Flag = new((ref w, flag) => w.Write(flag), (ref r) => r.ReadBoolean());
-    public static readonly PeerValue<int> I32 = new((ref w, number) => w.Write(number), (ref r) => r.ReadInt32());
-    public static readonly PeerValue<long> I64 = new((ref w, number) => w.Write(number), (ref r) => r.ReadInt64());
-    public static readonly PeerValue<uint> U32 = new((ref w, number) => w.Write(number), (ref r) => r.ReadUInt32());
-    public static readonly PeerValue<ulong> U64 = new((ref w, number) => w.Write(number), (ref r) => r.ReadUInt64());
-    public static readonly PeerValue<string> Text = new((ref w, text) => w.Write(text), (ref r) => r.ReadString() ?? throw Missing("text"));
+    public static readonly PeerValue<bool> Flag = new((ref w, flag) => w.WriteBoolean(flag), (ref r) => r.ReadBoolean());
+    public static readonly PeerValue<int> I32 = new((ref w, number) => w.WriteInt32(number), (ref r) => r.ReadInt32());
+    public static readonly PeerValue<long> I64 = new((ref w, number) => w.WriteInt64(number), (ref r) => r.ReadInt64());
+    public static readonly PeerValue<uint> U32 = new((ref w, number) => w.WriteUInt32(number), (ref r) => r.ReadUInt32());
+    public static readonly PeerValue<ulong> U64 = new((ref w, number) => w.WriteUInt64(number), (ref r) => r.ReadUInt64());
+    public static readonly PeerValue<string> Text = new((ref w, text) => w.WriteString(text), (ref r) => r.ReadString() ?? throw Missing("text"));
     public static readonly PeerValue<string?> OptionalText = Optional(Text);
-    public static readonly PeerValue<byte[]> Bytes = new((ref w, bytes) => w.Write(bytes), (ref r) => r.ReadBytes()?.ToArray() ?? throw Missing("bytes"));
+    public static readonly PeerValue<byte[]> Bytes = new((ref w, bytes) => w.WriteBinary(bytes), (ref r) => r.ReadBinary());
 
     /// <summary>The arguments of a call that has none.</summary>
     public static readonly PeerValue<ValueTuple> NoArguments = new((ref _, _) => { }, (ref _) => default, Count: 0);
@@ -86,9 +87,9 @@ internal static class PeerValues
         a.Count + b.Count + c.Count + d.Count + e.Count);
 
     /// <summary>Skips the next value of the reader, and returns the given value.</summary>
-    public static T Skip<T>(ref MessagePackReader r, T value)
+    public static T Skip<T>(ref ReadOnlySpanReadBuffer r, T value)
     {
-        RpcMessage.Skip(ref r);
+        r.Skip();
         return value;
     }
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Membership.Replication.Storage;
 using MessagePack;
+using SerializerFoundation;
 
 namespace Membership.Replication.Transport;
 
@@ -40,15 +41,15 @@ internal static class ProposalBatch
     public static byte[] Write(IReadOnlyList<ReadOnlyMemory<byte>> proposals)
     {
         var output = new ArrayBufferWriter<byte>(4096);
-        var w = new MessagePackWriter(output);
+        var w = new BufferWriterWriteBuffer(output);
         w.WriteArrayHeader(proposals.Count);
-        for (var i = 0; i < proposals.Count; i++) w.Write(proposals[i].Span);
+        for (var i = 0; i < proposals.Count; i++) w.WriteBinary(proposals[i].Span);
         w.Flush();
         return output.WrittenSpan.ToArray();
     }
 
     /// <exception cref="InvalidDataException">The bytes are not a valid batch, or the batch exceeds a limit.</exception>
-    public static ReadOnlyMemory<byte>[] Read(ReadOnlyMemory<byte> batch) => PeerFormat.Read(batch, "forwarded batch", static (ref r) =>
+    public static ReadOnlyMemory<byte>[] Read(ReadOnlyMemory<byte> batch) => PeerFormat.Read(batch, "forwarded batch", (ref r) =>
     {
         var count = r.ReadArrayHeader();
         if (count is < 1 or > ProposalsMax) throw new InvalidDataException($"{count} proposals");
@@ -56,8 +57,10 @@ internal static class ProposalBatch
         long bytes = 0;
         for (var i = 0; i < count; i++)
         {
-            proposals[i] = PeerFormat.ReadBytesInPlace(ref r);
-            bytes += proposals[i].Length;
+            var length = r.ReadBinHeader();
+            proposals[i] = batch.Slice((int)r.BytesConsumed, length);
+            r.Advance(length);
+            bytes += length;
         }
 
         return Fits(count, bytes) ? proposals : throw new InvalidDataException($"{bytes} bytes");

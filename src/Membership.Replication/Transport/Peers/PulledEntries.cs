@@ -2,6 +2,7 @@ using System.Buffers;
 using System.IO.Compression;
 using Membership.Replication.Storage;
 using MessagePack;
+using SerializerFoundation;
 using static Membership.Replication.Transport.PeerValues;
 
 namespace Membership.Replication.Transport;
@@ -23,10 +24,10 @@ internal static class PulledEntries
     /// <summary>The format.</summary>
     public static PeerValue<(RaftEntry[] Entries, bool MayCompress)> Format { get; } = new(Write, (ref r) => (Read(ref r), false));
 
-    private static void Write(ref MessagePackWriter w, (RaftEntry[] Entries, bool MayCompress) sent)
+    private static void Write(ref BufferWriterWriteBuffer w, (RaftEntry[] Entries, bool MayCompress) sent)
     {
         var plain = new ArrayBufferWriter<byte>();
-        var writer = new MessagePackWriter(plain);
+        var writer = new BufferWriterWriteBuffer(plain);
         Plain.Write(ref writer, sent.Entries);
         writer.Flush();
         var compressed = !sent.MayCompress || plain.WrittenCount < CompressedBytesMin ? [] : new byte[plain.WrittenCount];
@@ -37,13 +38,13 @@ internal static class PulledEntries
         }
 
         w.WriteMapHeader(1);
-        w.Write(plain.WrittenCount);
-        w.Write(compressed.AsSpan(0, length));
+        w.WriteInt32(plain.WrittenCount);
+        w.WriteBinary(compressed.AsSpan(0, length));
     }
 
-    private static RaftEntry[] Read(ref MessagePackReader r)
+    private static RaftEntry[] Read(ref ReadOnlySpanReadBuffer r)
     {
-        if (r.NextMessagePackType != MessagePackType.Map) return Plain.Read(ref r);
+        if (!r.TryPeek(out var code) || MessagePackCode.ToMessagePackType(code) != MessagePackType.Map) return Plain.Read(ref r);
         var length = r.ReadMapHeader() == 1 ? r.ReadInt32() : 0;
         if (length < 1 || length > MessageReader.MessageBytesMax) throw new InvalidDataException($"entries of {length} bytes");
         var plain = new byte[length];
@@ -53,18 +54,18 @@ internal static class PulledEntries
     }
 
     // An entry is an array without names, because a distant reader receives thousands of small entries a second.
-    private static void WriteEntry(ref MessagePackWriter w, RaftEntry entry)
+    private static void WriteEntry(ref BufferWriterWriteBuffer w, RaftEntry entry)
     {
         w.WriteArrayHeader(5);
-        w.Write(entry.Term);
-        if (entry.CommandId is { } command) w.Write(command);
+        w.WriteInt64(entry.Term);
+        if (entry.CommandId is { } command) w.WriteInt32(command);
         else w.WriteNil();
-        w.Write(entry.IsConfiguration);
-        w.Write(entry.Length ?? entry.Payload.Length);
-        w.Write(entry.Payload.Span);
+        w.WriteBoolean(entry.IsConfiguration);
+        w.WriteInt64(entry.Length ?? entry.Payload.Length);
+        w.WriteBinary(entry.Payload.Span);
     }
 
-    private static RaftEntry ReadEntry(ref MessagePackReader r)
+    private static RaftEntry ReadEntry(ref ReadOnlySpanReadBuffer r)
     {
         if (r.ReadArrayHeader() != 5) throw new InvalidDataException("an entry with other fields");
         var (term, command, isConfiguration, length) = (r.ReadInt64(), r.TryReadNil() ? (int?)null : r.ReadInt32(), r.ReadBoolean(), r.ReadInt32());

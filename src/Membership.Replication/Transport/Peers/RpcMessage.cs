@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Membership.Replication.Storage;
 using Membership.Replication.Telemetry;
 using MessagePack;
+using SerializerFoundation;
 
 namespace Membership.Replication.Transport;
 
@@ -56,86 +57,75 @@ internal readonly record struct RpcMessage
 
     /// <summary>Writes a call. A call without an id is a notification, which has no answer.</summary>
     public static void WriteCall<TArguments, TResult>(
-        ref MessagePackWriter w, long? id, PeerCall<TArguments, TResult> call, TArguments arguments, Activity? origin)
+        ref BufferWriterWriteBuffer w, long? id, PeerCall<TArguments, TResult> call, TArguments arguments, Activity? origin)
     {
         var traceFields = origin is null ? 0 : origin.TraceStateString is { Length: > 0 } ? 2 : 1;
         Begin(ref w, (id is null ? 3 : 4) + traceFields, id);
-        w.Write("method");
-        w.Write(call.Name);
-        w.Write("params");
+        w.WriteString("method");
+        w.WriteString(call.Name);
+        w.WriteString("params");
         w.WriteArrayHeader(call.Arguments.Count);
         call.Arguments.Write(ref w, arguments);
         if (origin is null) return;
-        w.Write("traceparent");
+        w.WriteString("traceparent");
         WriteTrace(ref w, origin);
         if (origin.TraceStateString is not { Length: > 0 } state) return;
-        w.Write("tracestate");
+        w.WriteString("tracestate");
         WriteTraceState(ref w, state);
     }
 
     /// <summary>Writes the cancellation of a call.</summary>
-    public static void WriteCancel(ref MessagePackWriter w, long id)
+    public static void WriteCancel(ref BufferWriterWriteBuffer w, long id)
     {
         Begin(ref w, 3, id: null);
-        w.Write("method");
-        w.Write(Cancel);
-        w.Write("params");
+        w.WriteString("method");
+        w.WriteString(Cancel);
+        w.WriteString("params");
         w.WriteMapHeader(1);
-        w.Write("id");
-        w.Write(id);
+        w.WriteString("id");
+        w.WriteInt64(id);
     }
 
     /// <summary>Writes the result of a call.</summary>
-    public static void WriteResult(ref MessagePackWriter w, long id, ValueWriter result)
+    public static void WriteResult(ref BufferWriterWriteBuffer w, long id, ValueWriter result)
     {
         Begin(ref w, 3, id);
-        w.Write("result");
+        w.WriteString("result");
         result(ref w);
     }
 
     /// <summary>Writes the error of a call.</summary>
-    public static void WriteError(ref MessagePackWriter w, long id, int code, string text)
+    public static void WriteError(ref BufferWriterWriteBuffer w, long id, int code, string text)
     {
         Begin(ref w, 3, id);
-        w.Write("error");
+        w.WriteString("error");
         w.WriteMapHeader(3);
-        w.Write("code");
-        w.Write(code);
-        w.Write("message");
-        w.Write(text);
-        w.Write("data");
+        w.WriteString("code");
+        w.WriteInt32(code);
+        w.WriteString("message");
+        w.WriteString(text);
+        w.WriteString("data");
         w.WriteNil();
     }
 
-    /// <summary>Skips a value of any depth without recursion.</summary>
-    public static void Skip(ref MessagePackReader r)
-    {
-        for (var left = 1L; left > 0; left--)
-        {
-            if (r.NextMessagePackType == MessagePackType.Array) left += r.ReadArrayHeader();
-            else if (r.NextMessagePackType == MessagePackType.Map) left += 2L * r.ReadMapHeader();
-            else r.Skip();
-        }
-    }
-
-    private static void Begin(ref MessagePackWriter w, int count, long? id)
+    private static void Begin(ref BufferWriterWriteBuffer w, int count, long? id)
     {
         w.WriteMapHeader(count);
-        w.Write("jsonrpc");
-        w.Write("2.0");
+        w.WriteString("jsonrpc");
+        w.WriteString("2.0");
         if (id is not { } number) return;
-        w.Write("id");
-        w.Write(number);
+        w.WriteString("id");
+        w.WriteInt64(number);
     }
 
-    private static ReadOnlyMemory<byte> ReadContent(ref MessagePackReader r, ReadOnlyMemory<byte> bytes)
+    private static ReadOnlyMemory<byte> ReadContent(ref ReadOnlySpanReadBuffer r, ReadOnlyMemory<byte> bytes)
     {
-        var begin = (int)r.Consumed;
-        Skip(ref r);
-        return bytes[begin..(int)r.Consumed];
+        var begin = (int)r.BytesConsumed;
+        r.Skip();
+        return bytes[begin..(int)r.BytesConsumed];
     }
 
-    private static RpcException ReadError(ref MessagePackReader r)
+    private static RpcException ReadError(ref ReadOnlySpanReadBuffer r)
     {
         var code = RpcException.Failed;
         var text = "";
@@ -144,48 +134,48 @@ internal readonly record struct RpcMessage
             var name = r.ReadString();
             if (name == "code") code = r.ReadInt32();
             else if (name == "message") text = r.ReadString() ?? "";
-            else Skip(ref r);
+            else r.Skip();
         }
 
         return new(text, code);
     }
 
     // The format is [0, [trace id, span id, flags]], with the parts of the W3C's traceparent.
-    private static void WriteTrace(ref MessagePackWriter w, Activity origin)
+    private static void WriteTrace(ref BufferWriterWriteBuffer w, Activity origin)
     {
         var id = new byte[16];
         w.WriteArrayHeader(2);
-        w.Write(0);
+        w.WriteInt32(0);
         w.WriteArrayHeader(3);
         origin.TraceId.CopyTo(id);
-        w.Write(id);
+        w.WriteBinary(id);
         origin.SpanId.CopyTo(id.AsSpan(0, 8));
-        w.Write(id.AsSpan(0, 8));
-        w.Write((byte)origin.ActivityTraceFlags);
+        w.WriteBinary(id.AsSpan(0, 8));
+        w.WriteByte((byte)origin.ActivityTraceFlags);
     }
 
-    private static ActivityContext ReadTrace(ref MessagePackReader r, string? state)
+    private static ActivityContext ReadTrace(ref ReadOnlySpanReadBuffer r, string? state)
     {
         PeerFormat.ReadArrayHeaderOf(ref r, 2);
         if (r.ReadByte() != 0) throw new InvalidDataException("a trace of another version");
         PeerFormat.ReadArrayHeaderOf(ref r, 3);
-        var trace = ActivityTraceId.CreateFromBytes(PeerFormat.ReadBytesInPlace(ref r).Span);
-        var span = ActivitySpanId.CreateFromBytes(PeerFormat.ReadBytesInPlace(ref r).Span);
+        var trace = ActivityTraceId.CreateFromBytes(r.ReadBinary());
+        var span = ActivitySpanId.CreateFromBytes(r.ReadBinary());
         return new(trace, span, (ActivityTraceFlags)r.ReadByte(), state, isRemote: true);
     }
 
     // Converts "key=value,…" to [key, value, …].
-    private static void WriteTraceState(ref MessagePackWriter w, string state)
+    private static void WriteTraceState(ref BufferWriterWriteBuffer w, string state)
     {
         var pairs = state.Split(',').Select(pair => pair.Split('=', 2)).Where(pair => pair.Length == 2).ToArray();
         w.WriteArrayHeader(2 * pairs.Length);
-        foreach (var part in pairs.SelectMany(pair => pair)) w.Write(part);
+        foreach (var part in pairs.SelectMany(pair => pair)) w.WriteString(part);
     }
 
     private static ActivityContext WithState(ActivityContext trace, string state) =>
         new(trace.TraceId, trace.SpanId, trace.TraceFlags, state, isRemote: true);
 
-    private static string ReadTraceState(ref MessagePackReader r)
+    private static string ReadTraceState(ref ReadOnlySpanReadBuffer r)
     {
         var pairs = new string[r.ReadArrayHeader() / 2];
         for (var i = 0; i < pairs.Length; i++) pairs[i] = $"{r.ReadString()}={r.ReadString()}";

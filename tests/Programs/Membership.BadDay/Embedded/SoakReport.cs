@@ -64,7 +64,7 @@ internal sealed class SoakReport(SoakSettings settings, Hosts hosts) : IDisposab
         var playing = play();
         do
         {
-            await Task.WhenAny(playing, Task.Delay(TimeSpan.FromSeconds(1)));
+            await playing.WaitAsync(TimeSpan.FromSeconds(1)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await Task.WhenAll(hosts.All.Select(SampleAsync));
         }
         while (!playing.IsCompleted);

@@ -59,7 +59,12 @@ internal sealed class ConnectedEtcdClient(int index, SslStreamCertificateContext
             begun.TrySetResult();
         });
         await await Task.WhenAny(begun.Task, watching).WaitAsync(timeout.Token);
-        while (await Task.WhenAny(watching, Task.Delay(Lease / 3)) != watching) await RenewAsync(CancellationToken.None);
+        while (!watching.IsCompleted)
+        {
+            await ((Task)watching).WaitAsync(Lease / 3).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!watching.IsCompleted) await RenewAsync(CancellationToken.None);
+        }
+
         await watching;
         throw new IOException("The watch has ended.");
 
