@@ -68,11 +68,16 @@ public sealed class TransactionProperties(ITestOutputHelper output) : HistoryPro
         {
             var isReplaced = !actor.IsAdmin && new CredentialRecords(single.Before).PresentKey(actor.Node)?.Version != actor.Version;
             if ((isReplaced ? Code.NotAuthorized : single.Outcomes[0].Code) is not Code.Ok and var code) return (code, singles.Count);
+            var hasLaterSteps = singles.Count < transaction.Sent<RunTransaction>().Single().Mutation.Steps.Length - 1;
+            if (hasLaterSteps && LeavesWaiting(single)) return (Code.ApprovalPending, singles.Count);
             singles.Add(single);
         }
 
         return (Code.Ok, null);
     }
+
+    private static bool LeavesWaiting(Step single) =>
+        single.Sent<EnrolNode>().Any(sent => single.After.Tables.AwaitsApproval(sent.Mutation.Network, sent.Outcome.Results.Node));
 
     private static void AssertEqualsSingles(Step step, List<Step> singles)
     {
