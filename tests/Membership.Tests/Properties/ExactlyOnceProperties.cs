@@ -116,8 +116,9 @@ public sealed class ExactlyOnceProperties(ITestOutputHelper output) : HistoryPro
         && copy.Before.Tables.Renewals.TryGetValue(renewal.Node, out var latest) && latest.Id.Sequence > sent.RequestId.Sequence;
 
     // The latest renewal ends with its node. The refusal of its copy is not an outcome, so the client does not take it for the result.
+    // The original names the node, because a new node may have taken its name since then.
     private static bool IsRenewalOfEndedNode(Step copy) =>
-        copy.Proposals[0] is { Mutation: RenewNode renewal } sent && sent.Actor.Is(renewal.Node)
+        OriginalOf(copy)!.Proposals[0] is { Mutation: RenewNode renewal } sent && sent.Actor.Is(renewal.Node)
         && copy.Outcomes[0].Code == Code.StaleCredential && !copy.After.Tables.Nodes.ContainsKey(renewal.Node);
 
     private static bool IsOldCopy(Step step) =>
