@@ -9,8 +9,6 @@ namespace Membership.Registry.Throttling;
 /// <remarks>A turn lasts until the caller's next wait. Thread-safe.</remarks>
 internal sealed class Turnstile : INotifyCompletion, IThreadPoolWorkItem
 {
-    private static readonly TimeSpan InOrderMax = TimeSpan.FromSeconds(1);
-
     // A handshake takes milliseconds of CPU time. One that lasts this long is waiting for something, such as the host's certificate selector.
     private static readonly TimeSpan CountedMax = TimeSpan.FromMilliseconds(250);
 
@@ -23,7 +21,8 @@ internal sealed class Turnstile : INotifyCompletion, IThreadPoolWorkItem
 
     /// <summary>The wait after which a caller only takes its turn to give up; zero if callers never do.</summary>
     /// <remarks>
-    /// Once such callers have waited a second, the newest goes first. In a long queue, each would otherwise start when its client has no time left to finish.
+    /// Once such callers have waited half of this time, the newest goes first. Each would otherwise start when its client has no time left to finish. A
+    /// shorter queue stays in order, because passing its oldest callers would make them give up although all could have been served.
     /// </remarks>
     public TimeSpan WaitMax { get; set; }
 
@@ -74,7 +73,7 @@ internal sealed class Turnstile : INotifyCompletion, IThreadPoolWorkItem
     private LinkedListNode<(Action Resume, long QueuedAt)> ChooseWaiting()
     {
         var longest = Time.GetElapsedTime(_waiting.First!.Value.QueuedAt);
-        return longest >= InOrderMax && longest < WaitMax ? _waiting.Last! : _waiting.First;
+        return longest >= WaitMax / 2 && longest < WaitMax ? _waiting.Last! : _waiting.First;
     }
 
     private void Add(LinkedList<(Action, long)> queue, Action continuation)

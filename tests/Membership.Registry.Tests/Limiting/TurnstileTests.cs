@@ -36,6 +36,32 @@ public sealed class TurnstileTests(SharedReplica shared)
         Assert.Empty(_pool);
     }
 
+    // After a burst, as many arrive as can pass. If the newest went first, the burst would never get its turn.
+    [Theory]
+    [InlineData(0.5)]
+    [InlineData(2)]
+    [InlineData(5)]
+    public void A_backlog_of_a_few_seconds_delays_callers_but_none_gives_up(double seconds)
+    {
+        var (turnstile, turn) = (new Turnstile { Schedule = _pool.Enqueue, Time = _time, WaitMax = TimeSpan.FromSeconds(12) }, TimeSpan.FromMilliseconds(50));
+        var (backlog, waits) = (TimeSpan.FromSeconds(seconds), new List<TimeSpan>());
+        for (var caller = 0; caller < backlog / turn; caller++) Arrive();
+        for (var i = 0; i < 1_000; i++)
+        {
+            _time.Advance(turn);
+            RunTurn();
+            Arrive();
+        }
+
+        Assert.Equal(backlog, waits.Max());
+
+        void Arrive()
+        {
+            var arrivedAt = _time.GetTimestamp();
+            turnstile.OnCompleted(() => waits.Add(_time.GetElapsedTime(arrivedAt)));
+        }
+    }
+
     // Twice as many arrive as can pass. In order, each would soon start with no time left, and the host would serve nobody.
     [Fact]
     public void Under_lasting_overload_callers_either_start_early_or_give_up()
@@ -53,7 +79,7 @@ public sealed class TurnstileTests(SharedReplica shared)
             while (waits[^1] >= turnstile.WaitMax);
         }
 
-        Assert.Equal(1_000, waits.Count(wait => wait <= TimeSpan.FromSeconds(1)));
+        Assert.Equal(1_000, waits.Count(wait => wait <= turnstile.WaitMax / 2));
         Assert.InRange(waits.Max(), turnstile.WaitMax, turnstile.WaitMax + turn);
     }
 
