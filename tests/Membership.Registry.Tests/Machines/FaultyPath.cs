@@ -202,6 +202,7 @@ internal sealed partial class FaultyPath : DelegatingHandler
     {
         private readonly long _openedAt = path._time.GetTimestamp();
         private int _slowBytes;
+        private string _unfinished = "";
 
         public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
         {
@@ -209,7 +210,11 @@ internal sealed partial class FaultyPath : DelegatingHandler
             await path.SufferAsync(connection, cancellationToken);
             if (path.FaultOf(connection) is PathFault.SlowLink) await TrickleAsync(count, cancellationToken);
             connection.UsedAt = path._time.GetTimestamp();
-            path.Note(Encoding.UTF8.GetString(buffer.Span[..count]), isStream: true);
+
+            // A read can end anywhere, even inside a code, and the machine sees only whole events.
+            var events = (_unfinished + Encoding.UTF8.GetString(buffer.Span[..count])).Split("\n\n");
+            _unfinished = events[^1];
+            foreach (var text in events[..^1]) path.Note(text, isStream: true);
             return count;
         }
 

@@ -272,7 +272,7 @@ public sealed class MachineSimulation
         {
             await Wait.UntilAsync(() => !Path.HasEnded || _client.Current.Peers.IsEmpty, "the machine to drop its peers");
             var hasPeers = !_client.Current.Peers.IsEmpty;
-            if (_hadPeers && !hasPeers) Assert.True(Path.TakeEnding(), "The machine dropped its peers without being told to.");
+            if (_hadPeers && !hasPeers) Assert.True(Path.TakeEnding(), $"The machine dropped its peers without being told to: {State.Failure?.Message}");
             _hadPeers = hasPeers;
         }
 
