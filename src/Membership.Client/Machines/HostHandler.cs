@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Headers;
+using System.Net.Sockets;
 using System.Text.Json;
 using Membership.Protocol.Signing;
 
@@ -62,7 +63,7 @@ internal sealed class HostHandler : DelegatingHandler
         if (request.Headers.UserAgent.Count == 0) request.Headers.UserAgent.Add(Product);
         if (signer is not null) await _signer.SignAsync(request, signer, cancel).ConfigureAwait(false);
         await host.DirectAsync(request, cancel).ConfigureAwait(false);
-        var response = await base.SendAsync(request, cancel).ConfigureAwait(false);
+        var response = await TransmitAsync(request, cancel).ConfigureAwait(false);
         if (response is not { StatusCode: HttpStatusCode.Unauthorized, Headers.Date: { } date }) return response;
         try
         {
@@ -115,7 +116,7 @@ internal sealed class HostHandler : DelegatingHandler
         if (!target.StartsWith(BaseAddress.AbsoluteUri, StringComparison.Ordinal))
         {
             await _signer.SignAsync(request, _keys.Current, cancellationToken).ConfigureAwait(false);
-            return await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
+            return await TransmitAsync(request, cancellationToken).ConfigureAwait(false);
         }
 
         var host = Current;
@@ -142,6 +143,19 @@ internal sealed class HostHandler : DelegatingHandler
     {
         if (disposing) _signer.Dispose();
         base.Dispose(disposing && _ownsInner);
+    }
+
+    // SocketsHttpHandler does not wrap the error of a connection that is reset as soon as it is open, as by a host at its connection limit.
+    private async Task<HttpResponseMessage> TransmitAsync(HttpRequestMessage request, CancellationToken cancel)
+    {
+        try
+        {
+            return await base.SendAsync(request, cancel).ConfigureAwait(false);
+        }
+        catch (SocketException e)
+        {
+            throw new HttpRequestException(HttpRequestError.ConnectionError, e.Message, e);
+        }
     }
 
     // A machine without a battery-backed clock can be years off.

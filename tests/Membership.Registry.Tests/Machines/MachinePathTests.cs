@@ -240,6 +240,18 @@ public sealed class MachinePathTests : IDisposable
         Assert.Contains("Accept: text/event-stream", _host.Requests.ElementAt(1).Headers, StringComparison.Ordinal);
     }
 
+    // .NET reports a reset right after the connect in this way.
+    [Fact]
+    public async Task A_bare_socket_error_counts_as_a_failed_connection()
+    {
+        _host.Reject = _ => throw new SocketException((int)SocketError.NotConnected);
+        await using var machine = new MachineClient(_key, _host.Options($"https://{Name}"));
+
+        await Wait.UntilAsync(() => machine.Current.Failure is not null, "the failure");
+
+        Assert.Equal(HttpRequestError.ConnectionError, Assert.IsType<HttpRequestException>(machine.Current.Failure).HttpRequestError);
+    }
+
     // .NET nests a certificate error several levels deep.
     [Theory]
     [InlineData(0)]

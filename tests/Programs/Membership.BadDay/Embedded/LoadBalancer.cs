@@ -168,6 +168,11 @@ internal sealed class LoadBalancer(Hosts hosts, bool isOpenLoop) : IDisposable
         {
             return new("", $"{e.HttpRequestError}");
         }
+        catch (SocketException)
+        {
+            // The handler does not wrap the error of a connection that is reset as soon as it is open.
+            return new("", $"{HttpRequestError.ConnectionError}");
+        }
         catch (OperationCanceledException)
         {
             return new("", "timeout");

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net.Http.Json;
+using System.Net.Sockets;
 using Membership.FleetHost;
 
 namespace Membership.BadDay.Embedded;
@@ -127,7 +128,7 @@ internal sealed class SoakReport(SoakSettings settings, Hosts hosts) : IDisposab
             _samples.Enqueue(usage);
             return usage;
         }
-        catch (Exception e) when (e is HttpRequestException or OperationCanceledException)
+        catch (Exception e) when (e is HttpRequestException or SocketException or OperationCanceledException)
         {
             // The host is stopping or overloaded. In the second case, the fleet's requests report it.
             return null;
