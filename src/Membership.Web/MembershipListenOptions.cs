@@ -39,7 +39,7 @@ public static class MembershipListenOptions
             connection.Features.Set(counted);
             if (connection.Features.Get<IConnectionHeartbeatFeature>() is { } heartbeat)
                 connection.Features.Set<IConnectionHeartbeatFeature>(new StreamHeartbeat(heartbeat));
-            if (lease is { IsInReserve: false } && !await limits.Value.WaitForTurnAsync(connection)) return;
+            if (lease is { IsInReserve: false } && !await limits.Value.WaitForTurnAsync(connection, limits.Value.WebArrivals)) return;
             await next(connection);
         });
         return listen;

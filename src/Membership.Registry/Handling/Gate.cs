@@ -37,7 +37,7 @@ internal sealed class Gate(MembershipReplica replica, RegistryOptions options, T
     public ValueTask<Permit> QueueAsync(LoadShedder queue, Request request, RequestSource source, CancellationToken token)
     {
         if (request.Claims is null || BudgetsOf(source) is null) return new(Permit.Free);
-        return queue.EnterAsync(source.Lease?.FreeConnections ?? int.MaxValue, token, source.Closed);
+        return queue.EnterAsync(source.Lease?.FreeConnections ?? int.MaxValue, source.Lease?.Limits, token, source.Closed);
     }
 
     /// <summary>Returns the budgets from which a source pays; null for the host's own calls, and for a source that the host limits itself.</summary>

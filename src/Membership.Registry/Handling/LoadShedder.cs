@@ -47,15 +47,32 @@ internal sealed class LoadShedder(int permits, TimeSpan retryMax, TimeProvider t
     /// <summary>Raised by each request that finds a long queue or is rejected.</summary>
     public OverloadSignal Overload { get; init; } = OverloadSignal.Shared;
 
+    /// <summary>Whether each request first holds its permit for as long as new connections have to wait, up to <see cref="WaitMax"/>.</summary>
+    /// <remarks>
+    /// An unread connection cannot be shed, and may carry a renewal. If these requests ran at full speed, they and the connections that follow from them would
+    /// use all CPU time. A backlog would then stay in the connection queue for the whole storm, and never reach this one.
+    /// </remarks>
+    public bool YieldsToConnections { get; init; }
+
     public int Queued => Volatile.Read(ref _queued);
 
     public long Running => permits - _limiter.GetStatistics()!.CurrentAvailablePermits;
 
     /// <summary>Waits for a permit. Dispose it before waiting for anything other than the cluster.</summary>
     /// <param name="freeConnections">The number of further connections that the replica would accept.</param>
+    /// <param name="connections">The limits under which new connections wait; null for none.</param>
     /// <param name="cancel">Drops the request from the queue. The result is then a rejection.</param>
     /// <param name="closed">The same, for the request's connection.</param>
-    public ValueTask<Permit> EnterAsync(int freeConnections, CancellationToken cancel, CancellationToken closed = default)
+    public async ValueTask<Permit> EnterAsync(int freeConnections, SourceLimits? connections, CancellationToken cancel, CancellationToken closed = default)
+    {
+        var permit = await AcquireAsync(freeConnections, cancel, closed).ConfigureAwait(false);
+        if (permit.Refusal is not null || !YieldsToConnections) return permit;
+        var backlog = connections?.Backlog ?? TimeSpan.Zero;
+        await Task.Delay(backlog < WaitMax ? backlog : WaitMax, time, CancellationToken.None).ConfigureAwait(false);
+        return permit;
+    }
+
+    private ValueTask<Permit> AcquireAsync(int freeConnections, CancellationToken cancel, CancellationToken closed)
     {
         var lease = _limiter.AttemptAcquire();
         if (lease.IsAcquired) return new(Hold(lease));
@@ -150,7 +167,7 @@ internal sealed class LoadShedders
         SignedWithoutBody = new(RenewalPermits, WithinLease, time, () => report("signed requests without a body"));
         SignedWithBody = new(Math.Max(BodyPermitsMin, 128 * Cpus), WithinLease, time, () => report("signed requests with a body"));
         Streams = new(64 * Cpus, WithinLease, time, () => report("new peer streams"));
-        Enrolments = new(32 * Cpus, RetrySchedule.EnrolmentDelayMax, time, () => report("enrolments"));
+        Enrolments = new(32 * Cpus, RetrySchedule.EnrolmentDelayMax, time, () => report("enrolments")) { YieldsToConnections = true };
     }
 
     public LoadShedder Enrolments { get; }

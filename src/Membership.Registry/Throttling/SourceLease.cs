@@ -6,6 +6,8 @@ namespace Membership.Registry.Throttling;
 /// <remarks>Thread-safe.</remarks>
 internal sealed class SourceLease(SourceLimits limits, SourceUse use, long openedAt, Action? evict) : IDisposable
 {
+    public SourceLimits Limits => limits;
+
     public SourceUse Use => use;
 
     /// <summary>The number of further connections that this source could open.</summary>
@@ -68,6 +70,10 @@ internal sealed class SourceUse(Payer source)
 
     /// <summary>The number of connections.</summary>
     public int Connections { get; set; }
+
+    /// <summary>True once the source has forwarded a request as a trusted proxy. Any thread can set it.</summary>
+    /// <remarks>Its connections belong to many clients, even while they wait unread, so only the total limit applies to them.</remarks>
+    public bool IsProxy { get; set; }
 
     /// <summary>Raised when the source tries to exceed its connection limit; null until then.</summary>
     public OverloadSignal? Exceeded { get; set; }

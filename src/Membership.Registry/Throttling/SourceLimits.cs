@@ -39,28 +39,31 @@ internal sealed class SourceLimits(WireOptions options, TimeProvider? time = nul
     /// <summary>Announces a storm before it reaches a connection limit.</summary>
     public OverloadSignal Overload { get; init; } = OverloadSignal.Shared;
 
-    /// <summary>A counted connection waits here before its TLS handshake and first request.</summary>
-    /// <remarks>
-    /// The longest wait leaves a machine 8 of its 20 seconds for the handshake and the response. With more handshakes than CPUs, they would occupy every
-    /// thread of the pool, and leave no time for the requests that follow them.
-    /// </remarks>
-    public Turnstile Arrivals { get; } = new() { WaitMax = TimeSpan.FromSeconds(12), RunningMax = Environment.ProcessorCount };
+    /// <summary>A counted connection to a web server waits here before its TLS handshake and first request.</summary>
+    /// <remarks>A machine waits 20 seconds, and HTTP clients commonly allow 10 for a handshake.</remarks>
+    public Turnstile WebArrivals { get; } = NewArrivals(inOrderMax: TimeSpan.FromSeconds(9));
+
+    /// <summary>The same for the TCP port, whose clients by default give up a handshake after 2 seconds.</summary>
+    public Turnstile TcpArrivals { get; } = NewArrivals(inOrderMax: TimeSpan.FromSeconds(1));
+
+    /// <summary>The time for which the oldest new connection has waited; zero for none.</summary>
+    public TimeSpan Backlog => TimeSpan.FromTicks(Math.Max(WebArrivals.LongestWait.Ticks, TcpArrivals.LongestWait.Ticks));
 
     /// <summary>Waits for a new connection's turn. Returns false, and closes it, if its handshake would be wasted because the client has given up.</summary>
-    public async ValueTask<bool> WaitForTurnAsync(ConnectionContext connection)
+    public async ValueTask<bool> WaitForTurnAsync(ConnectionContext connection, Turnstile arrivals)
     {
-        var arrivedAt = Arrivals.Time.GetTimestamp();
-        await Arrivals;
-        var waited = Arrivals.Time.GetElapsedTime(arrivedAt);
+        var arrivedAt = arrivals.Time.GetTimestamp();
+        await arrivals;
+        var waited = arrivals.Time.GetElapsedTime(arrivedAt);
         if (waited >= PromptTurn) Overload.Raise();
         var hasLeft = connection.ConnectionClosed.IsCancellationRequested && waited >= PromptTurn;
-        if (waited >= Arrivals.WaitMax || hasLeft)
+        if (waited >= arrivals.WaitMax || hasLeft)
         {
             connection.Abort(new(WaitedTooLong));
             return false;
         }
 
-        connection.Transport = new ArrivingPipe(connection.Transport, Arrivals);
+        connection.Transport = new ArrivingPipe(connection.Transport, arrivals);
         return true;
     }
 
@@ -104,7 +107,7 @@ internal sealed class SourceLimits(WireOptions options, TimeProvider? time = nul
     {
         var isOverloaded = Overload.IsRaised;
         var free = isOverloaded || _exceeded.IsRaised ? options.ConnectionsMax - Connections : options.ConnectionsMax;
-        return isOverloaded || use.Exceeded is { IsRaised: true } ? Math.Min(free, options.ConnectionsPerSourceMax - use.Connections) : free;
+        return isOverloaded || use.Exceeded is { IsRaised: true } ? Math.Min(free, LimitOf(use) - use.Connections) : free;
     }
 
     /// <summary>Logs that a source has too many unanswered requests.</summary>
@@ -150,16 +153,18 @@ internal sealed class SourceLimits(WireOptions options, TimeProvider? time = nul
         }
     }
 
+    private int LimitOf(SourceUse use) => use.IsProxy ? int.MaxValue : options.ConnectionsPerSourceMax;
+
     private string? FindReachedLimit(SourceUse use)
     {
-        if (use.Connections >= options.ConnectionsPerSourceMax) return nameof(options.ConnectionsPerSourceMax);
+        if (use.Connections >= LimitOf(use)) return nameof(options.ConnectionsPerSourceMax);
         return _connections >= options.ConnectionsMax ? nameof(options.ConnectionsMax) : null;
     }
 
     // Returns the connection that makes room for a further one of the source; null for none.
     private SourceLease? FindSpare(SourceUse use)
     {
-        var spare = use.Connections >= options.ConnectionsPerSourceMax ? use.Spare : _spare;
+        var spare = use.Connections >= LimitOf(use) ? use.Spare : _spare;
         if (spare.First?.Value is not { } oldest) return null;
         if (_time.GetElapsedTime(oldest.OpenedAt) >= options.StallTimeout) return oldest;
         return oldest.Use.Connections > use.Connections + 1 ? oldest : null;
@@ -182,6 +187,11 @@ internal sealed class SourceLimits(WireOptions options, TimeProvider? time = nul
         _reserve.Add(lease);
         return lease;
     }
+
+    // The longest wait leaves a machine 8 of its 20 seconds for the handshake and the response. With many more handshakes than CPUs, they would occupy every
+    // thread of the pool, and leave no time for the requests that follow them.
+    private static Turnstile NewArrivals(TimeSpan inOrderMax) =>
+        new() { InOrderMax = inOrderMax, WaitMax = TimeSpan.FromSeconds(12), RunningMax = Environment.ProcessorCount };
 
     private static int KeptMax(WireOptions options) => options.ConnectionsMax - (options.ConnectionsMax / 8);
 

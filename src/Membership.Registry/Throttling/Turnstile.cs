@@ -20,11 +20,14 @@ internal sealed class Turnstile : INotifyCompletion, IThreadPoolWorkItem
     private bool _looksAgain;
 
     /// <summary>The wait after which a caller only takes its turn to give up; zero if callers never do.</summary>
-    /// <remarks>
-    /// Once such callers have waited half of this time, the newest goes first. Each would otherwise start when its client has no time left to finish. A
-    /// shorter queue stays in order, because passing its oldest callers would make them give up although all could have been served.
-    /// </remarks>
     public TimeSpan WaitMax { get; set; }
+
+    /// <summary>The wait of the oldest caller after which the newest goes first, if callers can give up. It must be well below the clients' timeout.</summary>
+    /// <remarks>
+    /// In a longer queue, each caller would start when its client has no time left to finish. A shorter one stays in order, because passing its oldest callers
+    /// would make them give up although all could have been served.
+    /// </remarks>
+    public TimeSpan InOrderMax { get; init; }
 
     /// <summary>The number of turns that may run side by side. Those of <see cref="Ahead"/> don't count, so they may block their threads.</summary>
     /// <remarks>Any other turn that blocks holds its place for at most half a second.</remarks>
@@ -35,6 +38,15 @@ internal sealed class Turnstile : INotifyCompletion, IThreadPoolWorkItem
 
     /// <summary>Puts a turn at the end of the pool's queue. Tests replace it.</summary>
     public Action<IThreadPoolWorkItem> Schedule { get; set; } = static turn => ThreadPool.UnsafeQueueUserWorkItem(turn, preferLocal: false);
+
+    /// <summary>The time for which the oldest caller has waited, apart from those of <see cref="Ahead"/>; zero for none.</summary>
+    public TimeSpan LongestWait
+    {
+        get
+        {
+            lock (_sync) return _waiting.First is { } oldest ? Time.GetElapsedTime(oldest.Value.QueuedAt) : TimeSpan.Zero;
+        }
+    }
 
     /// <summary>Callers that await this pass those that await the turnstile itself.</summary>
     public Shortcut Ahead => new(this);
@@ -72,8 +84,8 @@ internal sealed class Turnstile : INotifyCompletion, IThreadPoolWorkItem
 
     private LinkedListNode<(Action Resume, long QueuedAt)> ChooseWaiting()
     {
-        var longest = Time.GetElapsedTime(_waiting.First!.Value.QueuedAt);
-        return longest >= WaitMax / 2 && longest < WaitMax ? _waiting.Last! : _waiting.First;
+        var longest = LongestWait;
+        return longest >= InOrderMax && longest < WaitMax ? _waiting.Last! : _waiting.First!;
     }
 
     private void Add(LinkedList<(Action, long)> queue, Action continuation)

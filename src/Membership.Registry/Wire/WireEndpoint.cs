@@ -33,12 +33,13 @@ internal sealed class WireEndpoint : ConnectionHandler, IAsyncDisposable
     public async Task AdmitAsync(ConnectionContext connection, ConnectionDelegate next)
     {
         var evict = () => connection.Abort(new(SourceLimits.Evicted));
-        var hasRoom = _services.Limits.Sources.TryConnect(AddressOf(connection), out var lease, evict, mayUseReserve: true);
+        var sources = _services.Limits.Sources;
+        var hasRoom = sources.TryConnect(AddressOf(connection), out var lease, evict, mayUseReserve: true);
         connection.Features.Set(lease);
         _services.TlsFailures.SetClient(AddressOf(connection));
         try
         {
-            if (lease is { IsInReserve: false } && !await _services.Limits.Sources.WaitForTurnAsync(connection).ConfigureAwait(false)) return;
+            if (lease is { IsInReserve: false } && !await sources.WaitForTurnAsync(connection, sources.TcpArrivals).ConfigureAwait(false)) return;
             if (hasRoom) await next(connection).ConfigureAwait(false);
             else await RefuseAsync(connection).ConfigureAwait(false);
         }

@@ -7,6 +7,8 @@ namespace Membership.Web.Http;
 /// <remarks>Only a connection that carries one request at a time may be moved.</remarks>
 internal sealed class ConnectionLease(SourceLimits limits, SourceLease first) : IDisposable
 {
+    private readonly SourceUse _remote = first.Use;
+
     /// <summary>The lease; null after a failed move, when the connection must close.</summary>
     public SourceLease? Current { get; private set; } = first;
 
@@ -14,6 +16,7 @@ internal sealed class ConnectionLease(SourceLimits limits, SourceLease first) : 
     public void MoveTo(IPAddress client)
     {
         if (Current is not { IsInReserve: false } previous || previous.Use.Source == Payer.Of(client)) return;
+        _remote.IsProxy = true;
         previous.Dispose();
         limits.TryConnect(client, out var next, previous.Evict);
         Current = next;

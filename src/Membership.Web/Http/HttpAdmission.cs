@@ -101,7 +101,7 @@ internal sealed class HttpAdmission
 
         // The queue also limits the memory of requests that do not count as connections.
         var free = lease?.FreeConnections ?? Limits.Options.ConnectionsMax - queue.Queued;
-        var permit = await queue.EnterAsync(free, context.RequestAborted);
+        var permit = await queue.EnterAsync(free, connection?.Current?.Limits ?? Limits.Sources, context.RequestAborted);
 
         // The idle connections of a waiting fleet would keep other clients out.
         if (permit.Refusal is not null && HasOwnConnection(context)) context.Response.Headers.Connection = "close";

@@ -47,7 +47,7 @@ public sealed class LoadShedderTests
         var queue = new LoadShedder(permits: 64, RetryMax, _time, () => _reports++);
         for (var i = 0; i < 300; i++)
         {
-            _ = queue.EnterAsync(int.MaxValue, default).AsTask();
+            _ = queue.EnterAsync(int.MaxValue, connections: null, default).AsTask();
             _time.Advance(TimeSpan.FromMilliseconds(20));
         }
 
@@ -58,11 +58,42 @@ public sealed class LoadShedderTests
     public async Task A_client_that_closes_its_side_after_sending_keeps_its_place()
     {
         var running = await Enter(1)[0];
-        var waiting = _queue.EnterAsync(100, default, closed: new(canceled: true)).AsTask();
+        var waiting = _queue.EnterAsync(100, connections: null, default, closed: new(canceled: true)).AsTask();
 
         running.Dispose();
 
         Assert.Null((await waiting).Refusal);
+    }
+
+    [Theory]
+    [InlineData(true, 0, 0)]
+    [InlineData(true, 1_500, 1_500)]
+    [InlineData(false, 1_500, 1_500)]
+    [InlineData(true, 11_000, 3_000)]
+    public async Task An_enrolment_holds_its_permit_while_the_backlog_of_connections_drains(bool isWeb, int backlogMs, int heldMs)
+    {
+        var limits = NewLimits(total: 10, perSource: 10);
+        var arrivals = isWeb ? limits.WebArrivals : limits.TcpArrivals;
+        (arrivals.Time, arrivals.Schedule) = (_time, _ => { });
+        arrivals.OnCompleted(() => { });
+        _time.Advance(TimeSpan.FromMilliseconds(backlogMs));
+        var enrolments = new LoadShedder(permits: 1, RetryMax, _time, () => _reports++) { YieldsToConnections = true };
+
+        var (enrolment, other) = (enrolments.EnterAsync(100, limits, default).AsTask(), _queue.EnterAsync(100, limits, default).AsTask());
+        _time.Advance(TimeSpan.FromMilliseconds(Math.Max(0, heldMs - 1)));
+
+        Assert.Equal((true, heldMs == 0, 1), (other.IsCompleted, enrolment.IsCompleted, enrolments.Running));
+        _time.Advance(TimeSpan.FromMilliseconds(1));
+        Assert.Null((await enrolment.WaitAsync(Wait.Limit)).Refusal);
+    }
+
+    [Fact]
+    public void Only_enrolments_yield_to_new_connections()
+    {
+        var load = new LoadShedders(_ => { });
+        LoadShedder[] queues = [load.Enrolments, load.Streams, load.SignedWithBody, load.SignedWithoutBody];
+
+        Assert.Equal([load.Enrolments], queues.Where(queue => queue.YieldsToConnections));
     }
 
     [Fact]
@@ -128,7 +159,7 @@ public sealed class LoadShedderTests
     {
         using var running = await Enter(1)[0];
         using var leaves = new CancellationTokenSource();
-        var (cancelled, patient) = (_queue.EnterAsync(100, leaves.Token).AsTask(), Enter(1)[0]);
+        var (cancelled, patient) = (_queue.EnterAsync(100, connections: null, leaves.Token).AsTask(), Enter(1)[0]);
 
         await leaves.CancelAsync();
         Assert.Equal((Code.Overloaded, 1, 0), ((await cancelled).Refusal?.Code, _queue.Queued, _reports));
@@ -156,7 +187,7 @@ public sealed class LoadShedderTests
         new(new() { EndPoint = new(IPAddress.Loopback, 0), ConnectionsMax = total, ConnectionsPerSourceMax = perSource }, _time) { Overload = _queue.Overload };
 
     private Task<Permit>[] Enter(int count, int freeConnections = int.MaxValue) =>
-        [.. Enumerable.Range(0, count).Select(_ => _queue.EnterAsync(freeConnections, default).AsTask())];
+        [.. Enumerable.Range(0, count).Select(_ => _queue.EnterAsync(freeConnections, connections: null, default).AsTask())];
 
     private async Task ServeAsync(Task<Permit> request, TimeSpan service)
     {

@@ -44,6 +44,21 @@ public sealed class ProxiedConnectionTests(SharedReplica shared) : IAsyncLifetim
         Assert.Equal(Total, Counted);
     }
 
+    // In a burst, a proxy opens connections faster than the host can read whom they are for.
+    [Fact]
+    public async Task Unread_connections_of_a_proxy_may_fill_the_total()
+    {
+        await ConnectAsync();
+        await Wait.UntilAsync(() => Counted == 1, "the first connection");
+        await OpenStreamAsync(client: 1);
+
+        while (_connections.Count < Total) await ConnectAsync();
+        await Wait.UntilAsync(() => Counted == Total, "all connections");
+
+        Assert.Equal(Code.Ok, await _connections[^1].AskAsync(Forward(Query, client: 2)));
+        Assert.Equal(Total, Counted);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.IO.Pipelines;
 using System.Net;
+using Membership.Client;
 using Membership.Registry.Tests.Handlers;
 using Membership.Registry.Throttling;
 using Microsoft.AspNetCore.Connections;
@@ -40,10 +41,10 @@ public sealed class TurnstileTests(SharedReplica shared)
     [Theory]
     [InlineData(0.5)]
     [InlineData(2)]
-    [InlineData(5)]
+    [InlineData(8)]
     public void A_backlog_of_a_few_seconds_delays_callers_but_none_gives_up(double seconds)
     {
-        var (turnstile, turn) = (new Turnstile { Schedule = _pool.Enqueue, Time = _time, WaitMax = TimeSpan.FromSeconds(12) }, TimeSpan.FromMilliseconds(50));
+        var (turnstile, turn) = (Control(NewLimits(), Entrance.Api), TimeSpan.FromMilliseconds(50));
         var (backlog, waits) = (TimeSpan.FromSeconds(seconds), new List<TimeSpan>());
         for (var caller = 0; caller < backlog / turn; caller++) Arrive();
         for (var i = 0; i < 1_000; i++)
@@ -63,10 +64,13 @@ public sealed class TurnstileTests(SharedReplica shared)
     }
 
     // Twice as many arrive as can pass. In order, each would soon start with no time left, and the host would serve nobody.
-    [Fact]
-    public void Under_lasting_overload_callers_either_start_early_or_give_up()
+    [Theory]
+    [InlineData(Entrance.Tcp)]
+    [InlineData(Entrance.Api)]
+    public void Under_lasting_overload_callers_either_start_within_half_of_their_timeout_or_give_up(string name)
     {
-        var (turnstile, turn) = (new Turnstile { Schedule = _pool.Enqueue, Time = _time, WaitMax = TimeSpan.FromSeconds(12) }, TimeSpan.FromMilliseconds(50));
+        var (turnstile, turn) = (Control(NewLimits(), name), TimeSpan.FromMilliseconds(50));
+        var timeout = name == Entrance.Tcp ? new MembershipClientOptions { Cluster = "any", Replicas = [] }.ConnectLimit : HostRoutes.ResponseMax;
         var waits = new List<TimeSpan>();
         for (var i = 0; i < 1_000; i++)
         {
@@ -79,7 +83,7 @@ public sealed class TurnstileTests(SharedReplica shared)
             while (waits[^1] >= turnstile.WaitMax);
         }
 
-        Assert.Equal(1_000, waits.Count(wait => wait <= turnstile.WaitMax / 2));
+        Assert.Equal(1_000, waits.Count(wait => wait <= timeout / 2));
         Assert.InRange(waits.Max(), turnstile.WaitMax, turnstile.WaitMax + turn);
     }
 
@@ -152,14 +156,15 @@ public sealed class TurnstileTests(SharedReplica shared)
     public async Task A_new_connection_waits_for_its_turn_at_every_entrance(string name)
     {
         await using var entrance = await Entrance.StartAsync(name, shared.Host, new() { EndPoint = new(IPAddress.Loopback, 0) });
-        entrance.Server.Services.Limits.Sources.Arrivals.Schedule = _pool.Enqueue;
+        var arrivals = ArrivalsOf(entrance.Server.Services.Limits.Sources, name);
+        arrivals.Schedule = _pool.Enqueue;
         using var client = await entrance.ConnectAsync();
         var answer = client.AskAsync(entrance.Small());
         await Wait.UntilAsync(() => answer.IsCompleted || !_pool.IsEmpty, "a turn or an answer");
         Assert.False(answer.IsCompleted);
 
         // The request may arrive after the first turn, and then needs another.
-        entrance.Server.Services.Limits.Sources.Arrivals.Schedule = turn => ThreadPool.UnsafeQueueUserWorkItem(turn, preferLocal: false);
+        arrivals.Schedule = turn => ThreadPool.UnsafeQueueUserWorkItem(turn, preferLocal: false);
         await Task.Run(RunTurn);
 
         Assert.Equal(Code.Ok, await answer);
@@ -172,12 +177,12 @@ public sealed class TurnstileTests(SharedReplica shared)
     {
         await using var entrance = await Entrance.StartAsync(name, shared.Host, new() { EndPoint = new(IPAddress.Loopback, 0) });
         var sources = entrance.Server.Services.Limits.Sources;
-        sources.Arrivals.WaitMax = TimeSpan.Zero;
+        ArrivalsOf(sources, name).WaitMax = TimeSpan.Zero;
         using var late = await entrance.ConnectAsync();
         Assert.Null(await late.AskAsync(entrance.Small()));
         await Wait.UntilAsync(() => sources.Connections == 0, "its place to be free");
 
-        sources.Arrivals.WaitMax = Wait.Limit;
+        ArrivalsOf(sources, name).WaitMax = Wait.Limit;
         using var prompt = await entrance.ConnectAsync();
         Assert.Equal(Code.Ok, await prompt.AskAsync(entrance.Small()));
     }
@@ -190,7 +195,8 @@ public sealed class TurnstileTests(SharedReplica shared)
     {
         await using var entrance = await Entrance.StartAsync(name, shared.Host, new() { EndPoint = new(IPAddress.Loopback, 0) });
         var sources = entrance.Server.Services.Limits.Sources;
-        (sources.Arrivals.Schedule, sources.Arrivals.WaitMax) = (_pool.Enqueue, Wait.Limit);
+        var arrivals = ArrivalsOf(sources, name);
+        (arrivals.Schedule, arrivals.WaitMax) = (_pool.Enqueue, Wait.Limit);
         using var client = await entrance.ConnectAsync();
         await client.SendAsync(entrance.Small());
         client.EndSending();
@@ -206,13 +212,13 @@ public sealed class TurnstileTests(SharedReplica shared)
     [Fact]
     public async Task After_a_long_wait_only_a_client_that_is_still_there_gets_its_turn()
     {
-        var sources = new SourceLimits(new() { EndPoint = new(IPAddress.Loopback, 0) }) { Overload = new(_time) };
-        (sources.Arrivals.Schedule, sources.Arrivals.Time) = (_pool.Enqueue, _time);
+        var sources = NewLimits();
+        var arrivals = Control(sources, Entrance.Api);
 
         // Abort uses these contexts later, in the pool, so they are not disposed.
         DefaultConnectionContext gone = new() { ConnectionClosed = new(canceled: true) }, patient = new();
         patient.Transport = new ClosedTransport();
-        Task<bool>[] turns = [sources.WaitForTurnAsync(gone).AsTask(), sources.WaitForTurnAsync(patient).AsTask()];
+        Task<bool>[] turns = [sources.WaitForTurnAsync(gone, arrivals).AsTask(), sources.WaitForTurnAsync(patient, arrivals).AsTask()];
         _time.Advance(LongWait);
 
         RunTurn();
@@ -221,6 +227,17 @@ public sealed class TurnstileTests(SharedReplica shared)
         var admitted = await Task.WhenAll(turns);
         Assert.Equal([false, true], admitted);
         Assert.True(sources.Overload.IsRaised);
+    }
+
+    private static Turnstile ArrivalsOf(SourceLimits sources, string entrance) => entrance == Entrance.Tcp ? sources.TcpArrivals : sources.WebArrivals;
+
+    private SourceLimits NewLimits() => new(new() { EndPoint = new(IPAddress.Loopback, 0) }) { Overload = new(_time) };
+
+    private Turnstile Control(SourceLimits sources, string entrance)
+    {
+        var arrivals = ArrivalsOf(sources, entrance);
+        (arrivals.Schedule, arrivals.Time) = (_pool.Enqueue, _time);
+        return arrivals;
     }
 
     private void RunTurn()
