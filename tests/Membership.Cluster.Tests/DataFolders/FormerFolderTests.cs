@@ -28,7 +28,7 @@ public sealed class FormerFolderTests(ITestOutputHelper output) : IDisposable
 
     /// <summary>The archives. The third one is from commit 7e156d51. <c>ArchivedKeyTests</c> writes those that are named after a release.</summary>
     public static TheoryData<string> Archives =>
-        ["format-1", "format-2", "format-2-state-3", "0.4.0", "0.5.0", "0.6.0", "0.6.1", "0.7.0", "0.8.0", "0.9.0", "1.0.0-rc.1", "1.0.0", "1.1.0"];
+        ["format-1", "format-2", "format-2-state-3", "0.4.0", "0.5.0", "0.6.0", "0.6.1", "0.7.0", "0.8.0", "0.9.0", "1.0.0-rc.1", "1.0.0", "1.1.0", "2.0.0"];
 
     public void Dispose() => _folder.Dispose();
 

@@ -37,6 +37,7 @@ public sealed class ArchivedKeyTests : IDisposable
     [InlineData("1.0.0-rc.1")]
     [InlineData("1.0.0")]
     [InlineData("1.1.0")]
+    [InlineData("2.0.0")]
     public async Task The_keys_of_a_release_still_match(string release)
     {
         await using var archive = new BrotliStream(File.OpenRead(Path.Combine(GoldenRows.Folder, release, "folders.tar.br")), CompressionMode.Decompress);
