@@ -11,6 +11,7 @@ for project in Server Pilot Testing.FsCheck; do
   dotnet build "src/Membership.$project" --nologo -v q -p:RunAnalyzers=false -p:CopyLocalLockFileAssemblies=true
   find "src/Membership.$project/bin/Debug/net11.0" -maxdepth 1 -name '*.dll' ! -iname 'membership*' -exec cp -t "$source/references" {} +
 done
+cp src/Membership/bin/Debug/net11.0/Membership.Private.MessagePack.dll "$source/references"
 for package in Membership{,.Protocol,.Client,.Replication,.Registry,.Web,.Pilot,.Testing,.Testing.FsCheck}; do
   cp "src/$package/bin/Debug/net11.0/$package".{dll,xml} "$source/assemblies"
 done

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
 using System.Text.Unicode;
-using MessagePack;
+using Membership.Private.MessagePack;
 
 namespace Membership.Serialization;
 

@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
-using MessagePack;
+using Membership.Private.MessagePack;
 using SerializerFoundation;
 
 namespace Membership.Serialization;

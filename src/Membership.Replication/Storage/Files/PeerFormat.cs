@@ -1,4 +1,4 @@
-using MessagePack;
+using Membership.Private.MessagePack;
 using SerializerFoundation;
 
 namespace Membership.Replication.Storage;

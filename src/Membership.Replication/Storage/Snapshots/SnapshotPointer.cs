@@ -1,8 +1,8 @@
 using System.Buffers;
 using DotNext.IO;
 using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
+using Membership.Private.MessagePack;
 using Membership.Replication.Transport;
-using MessagePack;
 using SerializerFoundation;
 
 namespace Membership.Replication.Storage;

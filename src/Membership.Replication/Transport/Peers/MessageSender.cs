@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
-using MessagePack;
+using Membership.Private.MessagePack;
 using SerializerFoundation;
 
 namespace Membership.Replication.Transport;

@@ -1,6 +1,6 @@
 using System.Buffers;
+using Membership.Private.MessagePack;
 using Membership.Replication.Storage;
-using MessagePack;
 using SerializerFoundation;
 
 namespace Membership.Replication.Transport;

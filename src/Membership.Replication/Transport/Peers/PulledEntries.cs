@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.IO.Compression;
+using Membership.Private.MessagePack;
 using Membership.Replication.Storage;
-using MessagePack;
 using SerializerFoundation;
 using static Membership.Replication.Transport.PeerValues;
 

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
+using Membership.Private.MessagePack;
 using Membership.Replication.Storage;
 using Membership.Replication.Telemetry;
-using MessagePack;
 
 namespace Membership.Replication.Transport;
 

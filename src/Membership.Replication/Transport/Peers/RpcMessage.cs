@@ -1,7 +1,7 @@
 using System.Diagnostics;
+using Membership.Private.MessagePack;
 using Membership.Replication.Storage;
 using Membership.Replication.Telemetry;
-using MessagePack;
 using SerializerFoundation;
 
 namespace Membership.Replication.Transport;
