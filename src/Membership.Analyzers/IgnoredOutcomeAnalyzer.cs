@@ -33,20 +33,21 @@ internal sealed class IgnoredOutcomeAnalyzer : DiagnosticAnalyzer
     private static void CheckCall(OperationAnalysisContext context)
     {
         var call = (IInvocationOperation)context.Operation;
-        if (!ProducesOutcome(call) || IsTestExpectation(call)) return;
+        if (!ProducesOutcome(call)) return;
         if (!new OutcomeFlow(context.ContainingSymbol).IsRead(call)) Report(context, call.TargetMethod);
     }
 
     private static void CheckMethodGroup(OperationAnalysisContext context)
     {
         var group = (IMethodReferenceOperation)context.Operation;
-        if (!group.Method.ReturnType.HoldsOutcome() || group.Method.IsFrameworkMethod() || IsTestExpectation(group)) return;
+        if (!group.Method.ReturnType.HoldsOutcome() || group.Method.IsFrameworkMethod()) return;
         if (!new OutcomeFlow(context.ContainingSymbol).IsResultRead(group)) Report(context, group.Method);
     }
 
     private static void Report(OperationAnalysisContext context, IMethodSymbol method)
     {
         if (ReadsItsOutcome(method, context, depth: 3)) return;
+        if (new TestExpectation(context.Operation.SemanticModel!).Covers(context.Operation)) return;
         context.ReportDiagnostic(Diagnostic.Create(Rule, context.Operation.Syntax.GetLocation(), method.Name));
     }
 
@@ -74,19 +75,4 @@ internal sealed class IgnoredOutcomeAnalyzer : DiagnosticAnalyzer
     // Such a method checks an outcome, or lets a callback check it, and returns it only for convenience.
     private static bool IsGivenOutcome(IInvocationOperation call) =>
         call.Arguments.Any(argument => argument.Value.WithoutConversion().Type.HoldsOutcome() || argument.Value.Type.TakesOutcome());
-
-    // A test that expects an exception, or that describes a call to a mock, has no outcome to read.
-    private static bool IsTestExpectation(IOperation call)
-    {
-        if (call is IInvocationOperation { Instance: IInvocationOperation mock } && mock.TargetMethod.Name.Contains("Receive")) return true;
-        var isInCallback = false;
-        for (var outer = call; outer is not null; outer = outer.Parent)
-        {
-            isInCallback |= outer is IDelegateCreationOperation;
-            if (outer is IConversionOperation { Type.Name: "Expression", Operand: IAnonymousFunctionOperation }) return true;
-            if (isInCallback && outer is IInvocationOperation { TargetMethod.ContainingType.Name: "Assert" or "Record" or "Should" }) return true;
-        }
-
-        return false;
-    }
 }

@@ -65,6 +65,12 @@ public sealed class IgnoredOutcomeTests
     [InlineData("} class Members : ControllerBase { public Task<ClientOutcome<TargetOfNetwork>> Remove() => KICK;")]
     [InlineData("} class Members : ControllerBase { public async Task<IActionResult> Remove() => Ok(await KICK);")]
     [InlineData("} class Members : ControllerBase { public async Task<ActionResult<ClientOutcome<TargetOfNetwork>>> Remove() => await KICK;")]
+    [InlineData("Func<Task> act = () => KICK; await act(); await Xunit.Assert.ThrowsAsync<Exception>(() => Task.Delay(1));")]
+    [InlineData("await KICK; await Xunit.Assert.ThrowsAsync<Exception>(() => KICK);")]
+    [InlineData("var pending = KICK; Xunit.Assert.NotNull(m); await pending;")]
+    [InlineData("async Task<int> CountAsync() { await KICK; return 1; } Xunit.Assert.Equal(1, await CountAsync());")]
+    [InlineData("async Task AgainAsync() { await KICK; await AgainAsync(); }")]
+    [InlineData("try { await KICK; } catch (Exception) { Xunit.Assert.Fail(); }")]
     public async Task An_unread_outcome_is_an_error(string code)
     {
         var error = Assert.Single(await CompileAsync(code));
@@ -106,6 +112,32 @@ public sealed class IgnoredOutcomeTests
     [InlineData("} class Members : ControllerBase { private Task<ClientOutcome<TargetOfNetwork>> Remove() => KICK;")]
     public async Task Correct_code_compiles(string code) => Assert.Empty(await CompileAsync(code));
 
+    public static TheoryData<string, string> Expectations()
+    {
+        string[] assertions =
+        [
+            "await Xunit.Assert.ThrowsAnyAsync<Exception>(ACT);", "await Xunit.Record.ExceptionAsync(ACT);", "await AssertThrowsAsync(ACT);",
+            "await FluentAssertions.Assertions.Should(ACT);", "await Shouldly.Assertions.ShouldThrowAsync(((Func<Task>)(ACT))());",
+        ];
+        (string Before, string Act)[] forms =
+        [
+            ("", "() => KICK"), ("", "async () => await KICK"), ("", "OwnAsync"),
+            ("var pending = KICK;", "() => pending"), ("Task pending = KICK;", "async () => await pending"),
+            ("var both = Task.WhenAll(KICK, KICK);", "() => both.WaitAsync(TimeSpan.FromSeconds(1))"),
+            ("Task Act() => KICK;", "Act"), ("async Task Act() { await KICK; }", "() => Act()"), ("Task Inner() => KICK; Task Act() => Inner();", "Act"),
+            ("Func<Task> act = () => KICK;", "act"), ("var act = async () => { await KICK; };", "act"), ("Func<Task> act; act = OwnAsync;", "act"),
+            ("stored = () => KICK;", "stored"), ("} static Task ActAsync() => KICK; static async Task TestAsync() {", "ActAsync"),
+        ];
+        return [.. from form in forms from assertion in assertions select (form.Before, assertion.Replace("ACT", form.Act, StringComparison.Ordinal))];
+    }
+
+    [Theory]
+    [MemberData(nameof(Expectations))]
+    [InlineData("", "await Shouldly.Assertions.ShouldThrowAsync(KICK);")]
+    [InlineData("", "try { await KICK; Xunit.Assert.Fail(); } catch (OperationCanceledException) { }")]
+    [InlineData("", "NSubstitute.Received.InOrder(() => { KICK; KICK; });")]
+    public async Task A_test_can_expect_an_exception_or_describe_a_mock(string before, string assertion) => Assert.Empty(await CompileAsync(before + assertion));
+
     // Code that begins with a brace ends the method, and declares a class instead.
     private static async Task<IEnumerable<Diagnostic>> CompileAsync(string code)
     {
@@ -114,10 +146,14 @@ public sealed class IgnoredOutcomeTests
             using System; using System.Collections.Generic; using System.Linq; using System.Threading.Tasks;
             using Membership; using Membership.Client; using Membership.Replication;
             using Microsoft.AspNetCore.Builder; using Microsoft.AspNetCore.Http; using Microsoft.AspNetCore.Mvc;
+            namespace FluentAssertions { static class Assertions { public static Task Should(Func<Task> act) => null; } }
+            namespace Shouldly { static class Assertions { public static Task ShouldThrowAsync(Task task) => null; } }
+            namespace NSubstitute { static class Received { public static void InOrder(Action calls) { } } }
             static class Host
             {
                 static IMembership m; static MembershipReplica replica; static WebApplication app; static NetworkId net; static NodeId node;
-                static List<NodeId> nodes;
+                static List<NodeId> nodes; static Func<Task> stored;
+                static Task AssertThrowsAsync(Func<Task> act) => null;
                 static Task<ClientOutcome<TargetOfNetwork>> OwnAsync() => {{Kick}};
                 static async Task RunAsync() { {{code.Replace("KICK", Kick, StringComparison.Ordinal)}} }
             }
