@@ -50,28 +50,49 @@ public static class MembershipReplicaHost
         }
     }
 
-    // Returns the failure that ended the host. A host stops when one of its services fails, but does not report the reason.
+    // Throws only for a failed start. After that, no exception means a wrong setting, so it is returned instead.
     private static async Task<Exception?> RunAsync(IHost host, CancellationToken token)
     {
-        Exception? failure = null;
+        Exception? cause = null;
         var stopping = host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
-        using var atStop = stopping.Register(() => failure = FailureIn(host.Services));
+        using var atStop = stopping.Register(() => cause = FindCauseOfStop(host.Services));
         try
         {
             await host.StartAsync(token).ConfigureAwait(false);
-            await host.WaitForShutdownAsync(token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (token.IsCancellationRequested || stopping.IsCancellationRequested)
         {
-            // The host was stopped during its start, or a service took longer to stop than the host allows.
+            return cause;
         }
 
-        return failure;
+        try
+        {
+            await host.WaitForShutdownAsync(token).ConfigureAwait(false);
+            return null;
+        }
+        catch (Exception e)
+        {
+            return cause ?? FindFailedStop(e, host.Services);
+        }
     }
 
-    private static Exception? FailureIn(IServiceProvider services) =>
-        services.GetRequiredService<IOptions<HostOptions>>().Value.BackgroundServiceExceptionBehavior == BackgroundServiceExceptionBehavior.Ignore
-            ? null
-            : services.GetServices<IHostedService>().OfType<BackgroundService>().Select(service => service.ExecuteTask?.Exception?.InnerException)
-                .FirstOrDefault(e => e is not null);
+    // The host also stops for a background service that lets a cancellation escape, such as an HTTP timeout.
+    private static Exception? FindCauseOfStop(IServiceProvider services)
+    {
+        if (services.GetRequiredService<IOptions<HostOptions>>().Value.BackgroundServiceExceptionBehavior == BackgroundServiceExceptionBehavior.Ignore)
+            return null;
+        var failed = BackgroundTasks(services).FirstOrDefault(task => task.IsFaulted || task.IsCanceled);
+        return failed is null ? null : failed.Exception?.InnerException ?? new TaskCanceledException(failed);
+    }
+
+    // A requested stop is still a normal one if a service exceeds the shutdown timeout, or turns its cancellation into another exception.
+    private static Exception? FindFailedStop(Exception thrown, IServiceProvider services)
+    {
+        if (thrown is OperationCanceledException || BackgroundTasks(services).Any(task => task.Exception?.InnerException == thrown)) return null;
+        if (thrown is not AggregateException several) return thrown;
+        return several.InnerExceptions.FirstOrDefault(one => FindFailedStop(one, services) is not null);
+    }
+
+    private static IEnumerable<Task> BackgroundTasks(IServiceProvider services) =>
+        services.GetServices<IHostedService>().OfType<BackgroundService>().Select(service => service.ExecuteTask).OfType<Task>();
 }
