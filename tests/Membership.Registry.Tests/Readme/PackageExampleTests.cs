@@ -71,7 +71,7 @@ public sealed class PackageExampleTests(SharedReplica shared)
         {
             Done<CreatedNetwork> done => $"network {done.Answer.Network} at revision {done.Revision}",
             Rejected<CreatedNetwork> rejected => $"rejected: {rejected.CodeName}",
-            _ => $"outcome unknown: retry request {outcome.RequestId}",
+            Unknown<CreatedNetwork> => $"outcome unknown: retry request {outcome.RequestId}",
         });
         // </Membership.Client>
         Assert.IsType<Done<CreatedNetwork>>(outcome);
