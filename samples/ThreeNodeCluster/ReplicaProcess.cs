@@ -6,8 +6,6 @@ namespace ThreeNodeCluster;
 /// <summary>One replica process.</summary>
 internal sealed class ReplicaProcess : IAsyncDisposable
 {
-    private const int Sigterm = 15;
-
     private static readonly TimeSpan StopLimit = TimeSpan.FromMinutes(1);
     private static readonly string[] SettingPrefixes = ["Membership_", "Registry__", "Kestrel__", "ASPNETCORE_"];
 
@@ -74,7 +72,7 @@ internal sealed class ReplicaProcess : IAsyncDisposable
         if (!_process.HasExited)
         {
             if (OperatingSystem.IsWindows()) _process.Kill();
-            else _ = SendSignal(_process.Id, Sigterm);
+            else _process.Signal(PosixSignal.SIGTERM);
             using var limit = new CancellationTokenSource(StopLimit);
             try
             {
@@ -98,9 +96,6 @@ internal sealed class ReplicaProcess : IAsyncDisposable
         await _process.WaitForExitAsync();
         return _process.ExitCode;
     }
-
-    [DllImport("libc", EntryPoint = "kill")]
-    private static extern int SendSignal(int processId, int signal);
 
     private static void Write(StreamWriter log, string? line)
     {

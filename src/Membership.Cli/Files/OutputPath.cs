@@ -32,7 +32,7 @@ internal static class OutputPath
             // Opening a named pipe blocks until another program reads it.
             var opening = Task.Run(() => new FileStream(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite, bufferSize: 0));
             var stream = await opening.WaitAsync(context.Cancel);
-            if (!IsFile(stream)) return stream;
+            if (stream.SafeFileHandle.Type is not FileHandleType.RegularFile) return stream;
             await stream.DisposeAsync();
         }
         catch (UnauthorizedAccessException)
@@ -63,24 +63,6 @@ internal static class OutputPath
         if (descriptor == 2) return Console.OpenStandardError();
         var stream = new FileStream(new SafeFileHandle(descriptor, ownsHandle: false), FileAccess.Write, bufferSize: 0);
         return stream.CanSeek ? throw new IOException($"{path} is an open file: use the file's name") : stream;
-    }
-
-    // .NET does not report the type of a file. An empty file can be made longer, but a device cannot.
-    private static bool IsFile(FileStream stream)
-    {
-        if (!stream.CanSeek) return false;
-        if (stream.Length > 0) return true;
-        try
-        {
-            stream.SetLength(1);
-            var isFile = stream.Length == 1;
-            stream.SetLength(0);
-            return isFile;
-        }
-        catch (Exception e) when (e is IOException or ArgumentException or UnauthorizedAccessException)
-        {
-            return false;
-        }
     }
 
     // Returns the descriptor for a path such as /dev/stdout or >(cat), which names an open file; null for other paths. If the tool opened such a path

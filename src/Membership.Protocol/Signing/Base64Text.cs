@@ -19,16 +19,8 @@ internal static class Base64Text
         var decoded = new byte[Base64.GetMaxDecodedFromUtf8Length(text.Length)];
         if (Base64.DecodeFromUtf8(text, decoded, out var read, out var written) != OperationStatus.Done || read != text.Length) return false;
         bytes = decoded.AsSpan(0, written).ToArray();
-        return IsCanonicalForm(text, bytes);
-    }
 
-    // The decoder of .NET ignores white space and the unused bits of the last digit. Encoding the bytes again shows whether the text has either.
-    private static bool IsCanonicalForm(ReadOnlySpan<byte> text, ReadOnlySpan<byte> bytes)
-    {
-        var encoded = ArrayPool<byte>.Shared.Rent(Base64.GetMaxEncodedToUtf8Length(bytes.Length));
-        Base64.EncodeToUtf8(bytes, encoded, out _, out var written);
-        var isSame = text.SequenceEqual(encoded.AsSpan(0, written));
-        ArrayPool<byte>.Shared.Return(encoded);
-        return isSame;
+        // The decoder skips white space.
+        return text.Length == Base64.GetEncodedLength(written);
     }
 }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using System.Text.Unicode;
 
 namespace Membership;
 
@@ -54,20 +55,7 @@ public static class NameRules
             if (c <= 0x1F || c is >= (char)0x7F and <= (char)0x9F) return false;
         }
 
-        return IsWellFormed(text);
-    }
-
-    /// <summary>Returns true when the text has no lone surrogate, so that it can be encoded as UTF-8.</summary>
-    public static bool IsWellFormed(string text)
-    {
-        for (var i = 0; i < text.Length; i++)
-        {
-            if (!char.IsSurrogate(text[i])) continue;
-            if (!char.IsHighSurrogate(text[i]) || i + 1 == text.Length || !char.IsLowSurrogate(text[i + 1])) return false;
-            i++;
-        }
-
-        return true;
+        return Utf16.IsValid(text);
     }
 }
 

@@ -6,6 +6,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Serialization;
+using System.Text.Unicode;
 
 namespace Membership;
 
@@ -37,7 +38,7 @@ public readonly record struct RequestId(ulong Client, ulong Sequence) : ISpanPar
 
     /// <summary>Returns true for a string of 1 to 256 UTF-8 bytes.</summary>
     public static bool IsIdempotencyKey([NotNullWhen(true)] string? text) =>
-        text is { Length: > 0 } && NameRules.FitsBytes(text, KeyBytesMax) && NameRules.IsWellFormed(text);
+        text is { Length: > 0 } && NameRules.FitsBytes(text, KeyBytesMax) && Utf16.IsValid(text);
 
     /// <summary>Returns the id that stands for an idempotency key. The replicas keep the outcome of such a request for a day, and it needs no settling.</summary>
     /// <param name="key">Any text of 1 to 256 UTF-8 bytes, such as a UUID.</param>

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Text.Unicode;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
@@ -50,7 +51,7 @@ public sealed record SetPeerRules(NetworkId Network, PeerRules Rules, NodeId? No
     private ShapeFault? CheckPairs()
     {
         var isWritable = Rules is { Pairs.Length: <= PeerRules.PairsMax }
-            && Rules.Pairs.All(static pair => NameRules.IsWellFormed(pair.First) && NameRules.IsWellFormed(pair.Second));
+            && Rules.Pairs.All(static pair => Utf16.IsValid(pair.First) && Utf16.IsValid(pair.Second));
         return isWritable ? null : new(Code.InvalidArgument, "pairs");
     }
 }

@@ -88,15 +88,12 @@ public sealed class NameRulesTests
     public void Plain_text_has_no_control_characters(string text, bool isPlain) => Assert.Equal(isPlain, NameRules.IsPlain(text));
 
     [Fact]
-    public void Well_formed_text_has_no_lone_surrogate()
+    public void Plain_text_has_no_lone_surrogate()
     {
         // Created in code, because an attribute cannot contain a lone surrogate.
         var (high, low) = ('\ud83d', '\ude00');
-        Assert.True(NameRules.IsWellFormed($"a{high}{low}b"));
+        Assert.True(NameRules.IsPlain($"a{high}{low}b"));
         foreach (var text in new[] { $"{high}", $"{low}", $"{low}{high}", $"{high}{high}{low}", $"a{high}b" })
-        {
-            Assert.False(NameRules.IsWellFormed(text));
             Assert.False(NameRules.IsPlain(text));
-        }
     }
 }

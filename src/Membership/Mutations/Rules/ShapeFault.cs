@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Text.Unicode;
 using Membership.Serialization;
 
 namespace Membership;
@@ -21,7 +22,7 @@ public readonly record struct ShapeFault(Code Code, string Field)
         new(Code, revision) { Transaction = (Step ?? Condition) is null ? null : new() { FailedStep = Step, FailedCondition = Condition } };
 
     /// <summary>Returns a fault when a required text is missing, or cannot be encoded as UTF-8.</summary>
-    internal static ShapeFault? Text(string? text, string field) => text is not null && NameRules.IsWellFormed(text) ? null : new(Code.InvalidArgument, field);
+    internal static ShapeFault? Text(string? text, string field) => text is not null && Utf16.IsValid(text) ? null : new(Code.InvalidArgument, field);
 
     /// <summary>Returns a fault when a reason or a label is missing or too long, or has a control character.</summary>
     internal static ShapeFault? Note(string? text, string field) =>
