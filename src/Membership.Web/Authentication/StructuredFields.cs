@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http;
@@ -69,9 +70,9 @@ internal sealed partial class StructuredFields
         var value = Read(BareItem());
         if (value.Groups["number"] is { Success: true, Value: var number })
             return decimal.Parse(number, CultureInfo.InvariantCulture).ToString(number.Contains('.') ? "0.0##" : "0", CultureInfo.InvariantCulture);
-        return value.Groups["bytes"] is { Success: true, Value: var bytes }
-            ? $":{Convert.ToBase64String(Convert.FromBase64String(bytes.PadRight((bytes.Length + 3) / 4 * 4, '=')))}:"
-            : value.Value;
+        if (value.Groups["bytes"] is not { Success: true, Value: var bytes }) return value.Value;
+        var padded = bytes.PadRight((bytes.Length + 3) / 4 * 4, '=');
+        return Base64.IsValid(padded) ? $":{padded}:" : throw Malformed();
     }
 
     private Match Read(Regex form)

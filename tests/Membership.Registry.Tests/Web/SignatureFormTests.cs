@@ -57,6 +57,24 @@ public sealed class SignatureFormTests
         string Member(string name) => random.Next(2) == 0 ? "" : $"{name}{random.GetItems(Values, 1)[0].Sent}{Spaces()},{Spaces()}";
     }
 
+    [Theory]
+    [InlineData("Signature")]
+    [InlineData("Signature-Input")]
+    [InlineData("Content-Digest")]
+    public async Task No_replaced_character_of_a_header_causes_an_error_of_the_server(string header)
+    {
+        await using var cluster = await MembershipTestCluster.StartAsync(1);
+        await using var service = await StartAsync(cluster.Leader);
+        var key = (await cluster.AddNodeAsync()).Key;
+        var valid = Sign(key, cluster.Time, Covered, parameters: ";p=:aGk=:");
+        var text = header is "Content-Digest" ? $"sha-256=:{Hash}:" : valid.Headers[header];
+        foreach (var damaged in text.Select((_, at) => text.Remove(at, 1).Insert(at, "B")))
+        {
+            var request = header is "Content-Digest" ? Sign(key, cluster.Time, Covered, damaged) : valid.With(header, damaged);
+            Assert.DoesNotMatch("^5", await service.AskAsync(request));
+        }
+    }
+
     [Fact]
     public async Task The_signatures_of_other_parties_neither_hide_that_of_the_node_nor_make_it_unknown()
     {
