@@ -7,6 +7,9 @@ using Membership.Replication;
 using Microsoft.AspNetCore.Mvc;
 
 var builder = WebApplication.CreateBuilder(args);
+
+// Paces new connections, so that a reconnecting fleet cannot delay Raft heartbeats.
+builder.WebHost.ConfigureKestrel(kestrel => kestrel.ConfigureEndpointDefaults(listen => listen.UseMembershipLimits()));
 builder.Services.AddMembership(builder.Configuration);
 builder.Services.ConfigureHttpJsonOptions(json => json.SerializerOptions.TypeInfoResolverChain.Add(AppJson.Default));
 await using var app = builder.Build();

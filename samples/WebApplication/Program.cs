@@ -6,6 +6,9 @@ using OpenTelemetry.Metrics;
 using SmallRegistry;
 
 var builder = WebApplication.CreateBuilder(args);
+
+// Paces new connections, so that a reconnecting fleet cannot delay Raft heartbeats.
+builder.WebHost.ConfigureKestrel(kestrel => kestrel.ConfigureEndpointDefaults(listen => listen.UseMembershipLimits()));
 builder.Services.AddMembership(builder.Configuration);
 builder.Services.AddMembershipSubscription<Webhook>("webhook");
 builder.Services.AddMembershipLeaderJob<Cleanup>("cleanup");

@@ -2,8 +2,11 @@ using Microsoft.AspNetCore.Connections.Features;
 
 namespace Membership.Web.Http;
 
-/// <summary>Passes on only every tenth of the web server's heartbeats while a connection carries a stream. Its timeouts then fire up to 10 s late.</summary>
-/// <remarks>Kestrel wakes each HTTP/2 connection once per second, which costs more than an idle stream's own events. Thread-safe.</remarks>
+/// <summary>Passes on only every tenth of the web server's heartbeats while a connection carries a stream.</summary>
+/// <remarks>
+/// Kestrel wakes each HTTP/2 connection once per second, which costs more than an idle stream's own events. The price is that its timeouts fire up to 10 s
+/// late. Its data rate limits count at most a second per heartbeat, so they take ten times as long. Thread-safe.
+/// </remarks>
 internal sealed class StreamHeartbeat(IConnectionHeartbeatFeature server) : IConnectionHeartbeatFeature
 {
     private const int BeatsPerWakeUp = 10;
