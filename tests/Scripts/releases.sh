@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Builds the last release, for the upgrade tests and the API check. A script reads this file in the root of the checkout.
 
-last_release=bfdac4da
+last_release=24f90497
 release_folder=$PWD/artifacts/releases/$last_release
 release_program=$release_folder/program/RegistryReplica
 
@@ -16,8 +16,7 @@ extract_release() {
 # A release cannot react to a later advisory about one of its packages, so the audit is off.
 compile_release() { dotnet "$@" --nologo -v q -p:RunAnalyzers=false -p:NuGetAudit=false; }
 
-# The release's programs bring the runtime that they were made for.
-compile_release_program() { compile_release build "$1" --use-current-runtime --self-contained -o "${release_program%/*}"; }
+compile_release_program() { compile_release build "$1" -o "${release_program%/*}"; }
 
 # Builds the release's replica, unless it is built.
 build_release() {

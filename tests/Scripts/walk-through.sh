@@ -266,12 +266,12 @@ review_finds() {
   done
 }
 
-# Network 2 is open, has a key without limits, and passes from its owner to a plain member.
+# Network 2 is open, has a key without limits, and passes from its owner to an admin.
 use_old_defaults() {
   on a 'membership node register --public-key W8ILsx+V7DDARHlA472vO1cy8ryzSJRLzRY61rxqXfQ=
     membership network create old --owner 1 --join-rule open --enterprise false
     membership join-key create ops && membership join-key create old --uses unlimited --expires never
-    membership member join old 2 && membership member leave old 1 --yes' >"$work/fill" 2>&1 || { cat "$work/fill"; return 1; }
+    membership member set old 2 admin && membership member leave old 1 --yes' >"$work/fill" 2>&1 || { cat "$work/fill"; return 1; }
 }
 
 upgrade() {

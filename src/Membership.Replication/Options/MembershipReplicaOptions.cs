@@ -148,8 +148,8 @@ public sealed class MembershipReplicaOptions
     public int ReadyLagMax { get; set; } = 1_024;
 
     /// <summary>
-    /// Holds the cluster at this state version or below, so that you can roll back an upgrade. While the cluster stays at 13, every replica can
-    /// restart with release 1.1.0 on its existing data folder. Use 13 up to the newest version, or null for no hold. It never downgrades the state version, and
+    /// Holds the cluster at this state version or below, so that you can roll back an upgrade. While the cluster stays at 14, every replica can
+    /// restart with release 2.0.0 on its existing data folder. Use 14 up to the newest version, or null for no hold. It never downgrades the state version, and
     /// readers ignore it.
     /// </summary>
     public uint? HoldStateVersion { get; set; }

@@ -111,6 +111,7 @@ internal static class ReplicaOptionRules
         yield return Unless(o.CallerBytesMax is null or (>= 1 and <= StateLimit.Highest), nameof(o.CallerBytesMax), o.CallerBytesMax, "1 to 2^50, or leave it out");
         yield return Unless(
             o.HoldStateVersion is null or (>= ReleaseCheck.OldestStateVersion and <= MembershipState.NewestVersion), nameof(o.HoldStateVersion),
-            o.HoldStateVersion, $"{ReleaseCheck.OldestStateVersion} to {MembershipState.NewestVersion}, or leave it out");
+            o.HoldStateVersion, $"{ReleaseCheck.OldestStateVersion} to {MembershipState.NewestVersion}, or leave it out. "
+                + $"If the cluster is still below state version {ReleaseCheck.OldestStateVersion}, first run 2.0.0 on every replica without a hold");
     }
 }

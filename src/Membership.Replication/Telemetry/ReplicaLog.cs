@@ -329,7 +329,7 @@ internal static partial class ReplicaLog
     [LoggerMessage(196, LogLevel.Warning, "{Replica} and this replica have different keys: give all replicas the same cluster secret or PeerKey.")]
     public static partial void KeysDiffer(this ILogger logger, string replica);
 
-    [OperatorAction("Run 1.1.0 on every replica without a hold, wait for state version 13, and then continue the upgrade.")]
+    [OperatorAction("Run 2.0.0 on every replica without a hold, wait for state version 14, and then continue the upgrade.")]
     [LoggerMessage(231, LogLevel.Error, "A replica is too old to share a cluster with this one. {Problem}.")]
     public static partial void ReleaseTooOld(this ILogger logger, string problem);
 

@@ -68,7 +68,7 @@ spec:
       containers:
         - name: replica
           # Replace this by the name of the image in your registry.
-          image: registry.example/membership-server:2.0.0
+          image: registry.example/membership-server:2.1.0
           env:
             - { name: HOME, value: /var/lib/membership }
             # The tool collects a backup here before it writes to a pipe.

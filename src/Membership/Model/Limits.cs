@@ -8,7 +8,7 @@ namespace Membership;
 public sealed record Limits
 {
     /// <summary>The value of <see cref="State.MembershipState.NewestVersion"/>.</summary>
-    internal const uint KnownStateVersion = 14;
+    internal const uint KnownStateVersion = 15;
 
     /// <summary>The number of bytes with which each value counts towards <see cref="ValuesBytesMax"/>, in addition to its name and content.</summary>
     internal const int ValueOverheadBytes = 128;

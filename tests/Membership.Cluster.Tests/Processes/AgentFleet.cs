@@ -24,9 +24,6 @@ internal sealed class AgentFleet(ProcessCluster cluster, string[] hosts, IMember
     public async Task RunAsync(string program)
     {
         await StopAsync();
-
-        // A state that 1.1.0 has saved lacks the node, until a host names it again.
-        foreach (var (name, view) in _views) _views[name] = view with { Node = null };
         _process = ChildProcess.Start([program, "agents", cluster.Folder, .. hosts], endsWithInput: true);
         _reading = _process.AskAsync(null, Observe);
         foreach (var (name, joinKey) in _joinKeys) _process.WriteLine($"start {name} {joinKey}");
@@ -60,7 +57,7 @@ internal sealed class AgentFleet(ProcessCluster cluster, string[] hosts, IMember
         Assert.Equal(Members.Select(name => _nodes[name]).Order(), registered.Order());
     }
 
-    /// <summary>Waits until every member has renewed its lease under state version 14, the first to record that.</summary>
+    /// <summary>Waits until every member has renewed its lease.</summary>
     public Task WaitForRenewalsAsync() => Wait.ForAsync(
         async () => await admin.EnumerateNodesAsync(NodeSelection.All).Where(node => node.RenewedAt is not null).Select(node => node.Node.Value).ToListAsync(),
         renewed => Members.All(name => renewed.Contains(_nodes[name])),

@@ -57,7 +57,7 @@ public sealed class PlanReadmissionTests
     [InlineData(13u)]
     public async Task A_member_that_expired_during_a_hold_is_not_readmitted(uint version)
     {
-        await using var host = await ReplicaHost.StartAsync(configure: options => options.HoldStateVersion = version);
+        await using var host = await ReplicaHost.StartAsync(configure: options => options.Limits = options.Limits with { NewestStateVersion = version });
         await using var admin = host.Client().Handlers.CreateClient();
         var guest = (await host.Client().RegisterAsync()).Id;
         var owner = (await host.Client().RegisterAsync()).Id;
@@ -117,7 +117,7 @@ public sealed class PlanReadmissionTests
     {
         ConfigureReplica = options =>
         {
-            options.HoldStateVersion = version;
+            options.Limits = options.Limits with { NewestStateVersion = version };
             if (dropsAudit) options.Limits = options.Limits with { AuditRecordsMax = AuditRecordsMax };
         },
     });

@@ -1,5 +1,6 @@
 using System.Text;
 using Membership.Client;
+using Membership.Replication;
 using Membership.Testing;
 
 namespace Membership.Registry.Tests.Defaults;
@@ -138,7 +139,14 @@ public sealed class NewNetworkTests
         Assert.Equal(Role.Owner, (await admin.GetMemberRoleAsync(First, owner)).Require().Role);
     }
 
-    private static Task<EntryPoints> HoldVersion13Async() => EntryPoints.StartAsync(new() { ConfigureReplica = replica => replica.HoldStateVersion = 13 });
+    // Startup rejects this hold, but no version that can be held lacks a command.
+    private static async Task<EntryPoints> HoldVersion13Async()
+    {
+        MembershipReplicaOptions? options = null;
+        var entries = await EntryPoints.StartAsync(new() { ConfigureReplica = replica => (options = replica).Limits = replica.Limits with { NewestStateVersion = 13 } });
+        options!.HoldStateVersion = 13;
+        return entries;
+    }
 
     private static async Task AssertGoDefaultsAsync(MembershipTestCluster cluster)
     {

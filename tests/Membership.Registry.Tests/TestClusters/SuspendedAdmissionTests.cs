@@ -10,9 +10,9 @@ public sealed class SuspendedAdmissionTests
 
     [Theory]
     [MemberData(nameof(Settings))]
-    public async Task Each_admission_reports_whether_the_new_member_is_suspended(bool isRemote, uint? heldVersion)
+    public async Task Each_admission_reports_whether_the_new_member_is_suspended(bool isRemote, uint? oldVersion)
     {
-        await using var mesh = await StartAsync(heldVersion);
+        await using var mesh = await StartAsync(oldVersion);
         var (network, laptop) = (mesh.Network, mesh.Nodes[1]);
         IMembership admin = isRemote ? mesh.Admin : mesh.Cluster.Followers[0].Client;
         var asLaptop = admin.As(ClientIdentity.Node(laptop.Id, laptop.Key));
@@ -24,7 +24,7 @@ public sealed class SuspendedAdmissionTests
             {
                 // From state version 14, a suspended machine's enrolment is rejected. The next round needs it as a member.
                 var enrolled = await admin.EnrolNodeAsync(laptop.Key, await NewKeyAsync(mesh));
-                if (heldVersion is not null) return enrolled.Require().IsSuspended;
+                if (oldVersion is not null) return enrolled.Require().IsSuspended;
                 (await admin.SetMemberAsync(network, laptop, Role.Member)).Require();
                 Assert.True(enrolled.Code is Code.Suspended || !enrolled.Require().IsSuspended);
                 return enrolled.Code is Code.Suspended;
@@ -60,9 +60,9 @@ public sealed class SuspendedAdmissionTests
 
     [Theory]
     [MemberData(nameof(Settings))]
-    public async Task Transactions_dry_runs_and_retries_report_the_current_suspension_of_each_member(bool isRemote, uint? heldVersion)
+    public async Task Transactions_dry_runs_and_retries_report_the_current_suspension_of_each_member(bool isRemote, uint? oldVersion)
     {
-        await using var mesh = await StartAsync(heldVersion);
+        await using var mesh = await StartAsync(oldVersion);
         IMembership admin = isRemote ? mesh.Admin : mesh.Cluster.Followers[0].Client;
         var change = new Transaction().SetMember(mesh.Network, mesh.Nodes[0], Role.Owner);
         change.EnrolNode(Enrolment.Create(mesh.Nodes[1].Key, await NewKeyAsync(mesh), mesh.Cluster.ClusterId, mesh.Cluster.Time.GetUtcNow()));
@@ -71,7 +71,7 @@ public sealed class SuspendedAdmissionTests
         {
             (await mesh.Cluster.Leader.Client.SetNodeSuspendedAsync(mesh.Nodes[1], suspended)).Require();
             Assert.Equal((false, suspended), FlagsOf((await admin.WithIdempotencyKey("start").RunTransactionAsync(change)).Require()));
-            if (suspended && heldVersion is null)
+            if (suspended && oldVersion is null)
             {
                 Assert.Equal((Code.Suspended, Code.Suspended), ((await admin.RunTransactionAsync(change)).Code, (await admin.DryRunAsync(change)).Code));
                 continue;
@@ -84,8 +84,11 @@ public sealed class SuspendedAdmissionTests
         static (bool, bool) FlagsOf(TransactionResult result) => (((MemberRole)result.Steps[0]).IsSuspended, ((EnrolledNode)result.Steps[1]).IsSuspended);
     }
 
-    private static Task<Mesh> StartAsync(uint? heldVersion) =>
-        Mesh.StartAsync(["server", "laptop"], new() { ConfigureReplica = replica => replica.HoldStateVersion = heldVersion });
+    private static Task<Mesh> StartAsync(uint? oldVersion) =>
+        Mesh.StartAsync(["server", "laptop"], new()
+        {
+            ConfigureReplica = replica => replica.Limits = replica.Limits with { NewestStateVersion = oldVersion ?? Limits.KnownStateVersion },
+        });
 
     private static async Task<string> NewKeyAsync(Mesh mesh) => (await mesh.Admin.CreateJoinKeyAsync(mesh.Network, new() { Enrols = true })).Require().Key;
 }

@@ -91,7 +91,7 @@ internal static class PeerHandshake
     }
 
     // The other end checks this replica's certificate only after the handshake is complete here. If it rejects the certificate, it sends an alert with the
-    // reason. A replica of 1.1.0 on .NET 10 just closes the connection.
+    // reason. The alert can be lost when it closes the connection.
     private static EndOfStreamException? RefusedAfterTls(IOException e)
     {
         if (e.InnerException is { } cause && CertificateCheck.RefusalOf(cause) is { } refusal) return new(refusal, e);

@@ -101,7 +101,7 @@ internal static class Preamble
             admit(peer);
             if (isProven && self.Proof is null) throw new PreambleException($"{peer} proves that it has a key, but this replica has none");
             if (!isProven && self.Proof is not null) throw new PreambleException(
-                $"{peer} does not prove that it has the cluster's key: it needs the same cluster secret or PeerKey, and release 1.1.0 or later");
+                $"{peer} does not prove that it has the cluster's key: it needs the same cluster secret or PeerKey, and release 2.0.0 or later");
             var nonce = new byte[isProven ? PeerProof.NonceBytes : 0];
             await stream.ReadExactlyAsync(nonce, token).ConfigureAwait(false);
             await WriteAsync(stream, protocol, self, founding == 0 ? 0 : self.Founding?.Id ?? 0, [], token).ConfigureAwait(false);

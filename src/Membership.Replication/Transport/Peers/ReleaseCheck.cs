@@ -13,14 +13,14 @@ namespace Membership.Replication.Transport;
 /// <param name="logger">Reports each refused connection.</param>
 internal sealed class ReleaseCheck(uint versionMin, ILogger logger)
 {
-    /// <summary>The state version of release 1.1.0, which is the oldest release that can share a cluster with this one.</summary>
-    public const uint OldestStateVersion = 13;
+    /// <summary>The state version of release 2.0.0, which is the oldest release that can share a cluster with this one.</summary>
+    public const uint OldestStateVersion = 14;
 
     private readonly ConcurrentDictionary<string, PeerConnection> _refused = [];
 
     /// <summary>Returns why a replica is refused, and what to do.</summary>
     public static string Explain(string replicaId) =>
-        $"'{replicaId}' runs a release before 1.1.0, or holds a state version below {OldestStateVersion}: upgrade through 1.1.0 and remove the hold first";
+        $"'{replicaId}' runs a release before 2.0.0, or holds a state version below {OldestStateVersion}: upgrade through 2.0.0 and remove the hold first";
 
     /// <summary>Returns true when the replica is known to be too old.</summary>
     public bool Refuses(string replicaId) => _refused.TryGetValue(replicaId, out var connection) && connection.IsOpen;

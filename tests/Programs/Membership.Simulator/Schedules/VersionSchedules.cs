@@ -9,7 +9,7 @@ internal static class VersionSchedules
 {
     // A leader asks once in each election timeout.
     private const int Questions = 6;
-    private const uint Former = 13;
+    private const uint Former = 14;
 
     public static IEnumerable<Schedule> All =>
     [
