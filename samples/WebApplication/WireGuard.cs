@@ -28,11 +28,6 @@ internal static class WireGuard
         var me = routes.MapGroup("/me").RequireAuthorization(policy => policy.AddAuthenticationSchemes(NodeSignatureOptions.Scheme).RequireAuthenticatedUser());
         me.MapPut("/tunnel", PublishAsync);
 
-        // Agents up to release 1.1.0 follow this route, which has the peers of one network.
-        routes.MapMembershipPeers("/networks/{network}/wireguard/peers", Values,
-            peer => new JsonObject { ["node"] = peer.Node.Value, ["config"] = Render(peer) },
-            self => new JsonObject { ["addresses"] = InterfaceAddressesOf(self, self.Networks[0].Network) });
-
         // These routes send whole configurations. They suit a script, but cost much more in a large network.
         var members = routes.MapGroup("/networks/{network}/wireguard").RequireMember();
         members.MapGet("/", ConfigureAsync);

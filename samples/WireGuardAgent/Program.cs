@@ -16,7 +16,6 @@ await using var client = new MachineClient(machine.Folder, new()
     Hosts = [.. url.Split(',').Select(host => new Uri(host))],
     JoinKey = joinKey,
     Cluster = cluster,
-    SavedState = FormerFiles.Import(device, machine.Folder),
 });
 machine.Remember(Mesh.Of(client.Current));
 client.Publish("me/tunnel", new JsonObject { ["key"] = machine.TunnelPublicKey, ["endpoint"] = endpoint });

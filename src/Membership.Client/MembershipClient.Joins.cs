@@ -51,7 +51,7 @@ public sealed partial class MembershipClient
     /// returns as a suspended member.
     /// </remarks>
     /// <returns>
-    /// Succeeds even if the key pair has no removal. Requires state version 12.
+    /// Succeeds even if the key pair has no removal.
     /// <include file="Commands.xml" path="commands/lift_removal/*"/>
     /// </returns>
     public Task<ClientOutcome<LiftedRemoval>> LiftRemovalAsync(NetworkId network, PublicKey publicKey, CancellationToken cancel = default) =>
@@ -85,7 +85,7 @@ public sealed partial class MembershipClient
     /// <summary>Lists a network's removals, ordered by public key. A removal blocks a machine from reusing the join keys that admitted it.</summary>
     /// <remarks>
     /// A machine that used a join key can get a removal when it is kicked, is deregistered by an admin, expires or leaves. A lapsed lease alone does not create
-    /// one, but any departure of a suspended member does. The list is empty before state version 12.
+    /// one, but any departure of a suspended member does.
     /// </remarks>
     /// <param name="network">The network.</param>
     /// <param name="publicKey">The public key to filter by, or null for all removals.</param>

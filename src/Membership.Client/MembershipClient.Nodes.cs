@@ -33,7 +33,7 @@ public sealed partial class MembershipClient
     /// <param name="node">The node.</param>
     /// <param name="allowReturn">
     /// True to treat the deletion like a lapsed lease, so that the machine can reuse its join keys. Use this for cleanup jobs. An earlier kick, a suspension or
-    /// an expiry set by a caller still applies. Requires state version 12.
+    /// an expiry set by a caller still applies.
     /// </param>
     /// <param name="cancel">Cancels waiting for the response.</param>
     /// <returns>

@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# Tests how the WireGuard agent handles existing addresses and routes. The agent applies its saved mesh at startup, so the test needs no service.
-# The mesh is a file of release 1.1.0, which the agent imports.
+# Tests how the WireGuard agent handles existing addresses and routes. The agent applies its saved mesh at startup, so the scenarios need no service.
+# It gets that mesh once, from fixed responses of nginx.
 # Usage: tests/Scripts/agent-addresses.sh AGENT. Where the test cannot run, it prints the reason and exits with 77.
 set -eu -o pipefail
 
 . "$(dirname "$0")/namespaces.sh"
 command -v wg >/dev/null || cannot "wg is not installed"
+command -v nginx >/dev/null || cannot "nginx is not installed"
 require_root
 enter_namespaces "$(realpath "${1:?name the agent}")"
 
@@ -31,19 +32,47 @@ scenario() {
   done
 }
 
-# Runs the agent of wg0 until it has applied its mesh and tries to reach the service: [IPV4-ADDRESS]
-apply() {
-  local end=$((SECONDS + 60)) address='"fd6d:656d:6272:1::0:2/96"'
-  printf '{"Me":{"Node":2,"Network":1,"Address":%s},"Cursor":"c","Peers":{"3":"%s"},"Addresses":[%s]}' "$address" "$peer" "$address${1:+,\"$1\"}" >wg0.mesh
-  rm -rf wg0.node
+# Runs the agent of wg0 until a file has a text: FILE TEXT
+run_until() {
+  local end=$((SECONDS + 60))
   : >agent.log
   JOIN_KEY=unused no_proxy=127.0.0.1 "$program" http://127.0.0.1:9 test wg0 127.0.0.1:51820 >>agent.log 2>&1 &
-  until grep -qF 127.0.0.1:9 agent.log; do
-    if [ $SECONDS -ge $end ] || ! kill -0 $! 2>/dev/null; then fail "the agent did not apply its mesh"; break; fi
+  until grep -qsF "$2" "$1"; do
+    if [ $SECONDS -ge $end ] || ! kill -0 $! 2>/dev/null; then fail "$1 lacks '$2'"; break; fi
     sleep 0.05
   done
   kill $! 2>/dev/null || true
   wait $! || true
+}
+
+# Lets the agent save a mesh, and keeps its folder: FOLDER [IPV4-ADDRESS]
+save_mesh() {
+  local self='{"networks":[{"network":1,"addresses":["fd6d:656d:6272:1::0:2/96"'${2:+,\"$2\"}']}]}' service
+  printf 'data: {"peers":[{"node":3,"networks":[{"network":1,"config":"%s"}]}],"removed":[],"cursor":"c","self":%s}\n\n' "$peer" "$self" >peers
+  cat >nginx.conf <<EOF
+daemon off; master_process off; pid nginx.pid; error_log stderr; events {}
+http {
+  access_log off;
+  server {
+    listen 127.0.0.1:9; add_header Membership-Cluster test; add_header Membership-Node 2;
+    location / { return 200 '{"network":1}'; }
+    location /peers { root $PWD; default_type text/event-stream; }
+  }
+}
+EOF
+  nginx -p "$PWD" -c nginx.conf &
+  service=$!
+  run_until wg0.node/node.state AllowedIPs
+  kill $service
+  wait $service || true
+  mv wg0.node "$1"
+}
+
+# Runs the agent until it has applied its saved mesh and tries to reach the service: [IPV4-ADDRESS]
+apply() {
+  rm -rf wg0.node
+  cp -a "saved${1:+-ipv4}" wg0.node
+  run_until agent.log 127.0.0.1:9
 }
 
 fail() { echo "  FAILED: $1"; sed 's/^/    /' agent.log; status=1; }
@@ -52,6 +81,9 @@ has() { equal "$*" "$(ip -o address show dev wg0 scope global | awk '{ print $4 
 allows() { equal "$*" "$(wg show wg0 allowed-ips | cut -f 2 | xargs -n 1 | LC_ALL=C sort | xargs)"; }
 logged() { grep -qF "$1" agent.log || fail "the log lacks '$1'"; }
 add() { for address in "${@:2}"; do ip address add "$address" dev "$1"; done; }
+
+save_mesh saved
+save_mesh saved-ipv4 $ipv4
 
 scenario "Stale mesh addresses are removed, and other addresses stay."
 add wg0 100.64.0.7/10 $ipv4 100.64.0.8/10 fd6d:656d:6272:9::7/96 192.0.2.1/24 fd00:1::1/64

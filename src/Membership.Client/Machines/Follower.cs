@@ -7,9 +7,6 @@ namespace Membership.Client;
 [SuppressMessage("Design", "CA1001", Justification = "The semaphore has no wait handle.")]
 internal sealed class Follower(MachineClientOptions options, HostRoutes routes, SignedCalls calls, Watched<MachineStage> stage, CancellationToken stop)
 {
-    private const string OlderHost =
-        "The host is older than this agent, and does not tell a machine about itself. Upgrade the hosts to Membership 2.0 or later.";
-
     private readonly SemaphoreSlim _enrolling = new(1, 1);
 
     // The pages of an unfinished list, with the period and the cursor that they build on. A slow link would otherwise lose them with each broken stream.
@@ -62,7 +59,6 @@ internal sealed class Follower(MachineClientOptions options, HostRoutes routes, 
             {
                 await EnrolAsync().ConfigureAwait(false);
                 if (routes.CanFollow(stage.Value.State) || stage.Value.IsLoggedOut) return;
-                throw new NotSupportedException(OlderHost);
             }
         }
         catch (MembershipRequestException e) when (HostRoutes.IsDenial(e))
@@ -137,21 +133,17 @@ internal sealed class Follower(MachineClientOptions options, HostRoutes routes, 
         var state = stage.Value.State;
         var continues = _unfinished is { } earlier && earlier.Period == start.Period && earlier.Cursor == state.Cursor;
         var list = continues ? _unfinished!.Value.List : new(state, options.IdOfPeer);
-        list.HasOwnRecord = false;
         return routes.FollowAsync(new(key, state with { Cursor = list.State.Cursor }), (page, cluster) =>
         {
             _unfinished = null;
-            if (list.Add(page)) Adopt(list, cluster, start, succeeded);
-            else _unfinished = (list, start.Period, stage.Value.State.Cursor);
-        }, cancel);
-    }
+            if (!list.Add(page))
+            {
+                _unfinished = (list, start.Period, stage.Value.State.Cursor);
+                return;
+            }
 
-    // The list of an older host is right, but the machine's own record may not be. Each retry fetches the changes, and tries the next host.
-    private void Adopt(PeerPages list, string cluster, MachineStage start, Action succeeded)
-    {
-        var problem = list.HasOwnRecord ? null : new NotSupportedException(OlderHost);
-        calls.UpdateFor(start, now => now.Listed(list, cluster).With(MachineStage.Following, problem));
-        if (problem is not null) throw problem;
-        succeeded();
+            calls.UpdateFor(start, now => now.Listed(list, cluster));
+            succeeded();
+        }, cancel);
     }
 }

@@ -13,9 +13,6 @@ internal sealed class PeerPages(MachineState start, Func<JsonElement, NodeId> id
     /// <inheritdoc cref="MachineStage.Lifetime"/>
     public TimeSpan? Lifetime { get; private set; }
 
-    /// <summary>True once a page has had the own record. The first page of each stream has it, unless the host is older than 2.0.</summary>
-    public bool HasOwnRecord { get; set; }
-
     /// <summary>Adds a page, and returns true when the list is complete.</summary>
     public bool Add(JsonElement page)
     {
@@ -24,10 +21,7 @@ internal sealed class PeerPages(MachineState start, Func<JsonElement, NodeId> id
         foreach (var peer in page.GetProperty(Field.Peers.Name).EnumerateArray()) peers[idOf(peer)] = Copy(peer);
         var next = State with { Peers = peers.ToImmutable(), Cursor = page.GetProperty(Field.Cursor.Name).GetString() };
         if (page.TryGetProperty("machine"u8, out var machine))
-        {
             next = next with { Machine = Copy(machine), Node = new(machine.GetProperty("node"u8).GetUInt32()), Self = null };
-            HasOwnRecord = true;
-        }
 
         State = page.TryGetProperty(Field.Self.Name, out var self) ? next with { Self = Copy(self) } : next;
         Lifetime = page.TryGetProperty(Field.LifetimeS.Name, out var seconds) ? TimeSpan.FromSeconds(seconds.GetUInt32()) : null;

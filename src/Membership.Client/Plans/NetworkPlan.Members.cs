@@ -107,9 +107,7 @@ internal sealed partial class NetworkPlan
     {
         var (listed, former, removed) = (_listed.Select(member => member.Node).ToHashSet(), _formerOwner = Owner, FindRemoved());
 
-        // Up to state version 13, an empty network has no owner, and the first member to join would get that role.
-        var lacksOwner = former is { } stays ? removed.Contains(stays) : listed.Count > 0 && _info is { IsOwnedByRegistry: false };
-        if (owner is null && lacksOwner) throw Fault("members", $"one of them needs the role owner, {OrRegistry}");
+        if (owner is null && former is { } leaves && removed.Contains(leaves)) throw Fault("members", $"one of them needs the role owner, {OrRegistry}");
 
         var (count, max) = (_members.Count - removed.Count + listed.Count(node => !_members.ContainsKey(node)), _wanted.MaxMembers ?? _now.MaxMembers);
         if (max > 0 && count > max) throw Fault("max_members", $"the network would have {count} members, and allows {max}");

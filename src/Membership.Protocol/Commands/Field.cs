@@ -34,7 +34,7 @@ internal static class Field
         "allowed_ports", new ListType<ushort>(new NumberType<ushort>(0, ushort.MaxValue)), "The ports that members may use. An empty list allows all.", "[22,443]");
     public static readonly Field<long> Applied = new("applied", FieldTypes.Long, "The last applied log index.", "40");
     public static readonly Field<bool> Approval = new(
-        "approval", FieldTypes.Flag, "True if the join rule is approval. For compatibility with older clients, join_rule is then invite.", "true");
+        "approval", FieldTypes.Flag, "True if the join rule is approval. The field join_rule is then invite.", "true");
     public static readonly Field<bool> Approve = new("approve", FieldTypes.Flag, "True to approve the request, false to decline it.", "true");
     public static readonly Field<bool> ArePeers = new("are_peers", FieldTypes.Flag, "True when the nodes are peers in one of their networks.", "true");
     public static readonly Field<ulong> AtRevision = new(
@@ -246,7 +246,7 @@ internal static class Field
         "peer_rules", FieldTypes.PeerRules, "The tag pairs whose members are peers. If absent, all members are peers.", """["laptop:server"]""");
     public static readonly NamedField Peers = new("peers", "The peers, ordered by id.");
     public static readonly Field<bool> PeersRead = new(
-        "peers_read", FieldTypes.Flag, "True if peers can read the value. For compatibility with older clients, readers is then holder.", "true");
+        "peers_read", FieldTypes.Flag, "True if peers can read the value. The field readers is then holder.", "true");
     public static readonly Field<ReadOnlyMemory<byte>> PreviousHash = new("previous_hash", FieldTypes.Hex, "The hash of the previous record, hexadecimal.", Quoted("2c26b46b"));
     public static readonly Field<long> Prune = new("prune", FieldTypes.Long, "The number of links that a cycle removes.", "1");
     public static readonly Field<string> PruneBy = new("prune_by", FieldTypes.Text, "How a cycle chooses links to remove: score, age or activity.", Quoted("score"));

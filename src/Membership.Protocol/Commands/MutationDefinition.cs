@@ -35,7 +35,7 @@ internal abstract class MutationDefinition(string name, string summary, Credenti
 /// <param name="summary">One sentence for the OpenAPI document.</param>
 /// <param name="credential">The credential that the command requires.</param>
 /// <param name="order">A command that changes a credential must have <see cref="CommandOrder.ChangesCredential"/>.</param>
-/// <param name="request">Takes the fields, in the order of the command specification.</param>
+/// <param name="request">Takes the fields, in the order of the command's reference page.</param>
 /// <param name="answer">Takes the fields of a successful answer.</param>
 internal sealed class Change<TIn, T, TOut>(
     string name, string summary, Credential credential, CommandOrder order, Form<TIn, ParsedMutation<T>> request, Form<Applied<T>, TOut> answer)

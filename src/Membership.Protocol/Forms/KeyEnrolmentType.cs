@@ -8,7 +8,6 @@ namespace Membership.Protocol.Forms;
 internal readonly record struct KeyEnrolment(bool Enrols, bool RequiresApproval);
 
 /// <summary>The field <c>enrols</c> of a request: a boolean, or <c>"after_approval"</c>.</summary>
-/// <remarks>A 1.1.0 replica rejects any string in this field. It could ignore a separate field, and create a key that needs no approval.</remarks>
 internal sealed class KeyEnrolmentType : FieldType<KeyEnrolment>
 {
     private const string AfterApproval = "after_approval";

@@ -103,7 +103,6 @@ internal sealed class OwnStatus(CommonParts common, IRoleParts role)
             BrokenInvariants = storage.Views.Invariants.Broken,
             SecretId = context.Options.SecretId,
             OtherSecretId = context.Options.OtherSecretId,
-            PeerKeyId = peers.Self.Proof?.KeyId,
             AdminTokens = accepted?.AdminTokens,
             WeakTokens = accepted?.WeakTokens,
             ClientAddress = peers.Clients.Own,

@@ -202,27 +202,6 @@ public sealed class MachinePaceTests : IDisposable
         Assert.Contains("has no JoinKey", machine.Current.Failure!.Message, StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData(false, "peers")]
-    [InlineData(true, "peers")]
-    [InlineData(true, "networks/{network}/peers")]
-    public async Task At_an_older_host_it_keeps_its_peers_and_its_lease_and_names_the_cause(bool hasSavedState, string route)
-    {
-        var options = _host.Options("https://a.invalid");
-        (options.PeersRoute, options.JoinKey) = (route, $"mjk_1_1_{new string('0', 32)}");
-        if (hasSavedState) options.SavedState = MachineState.FromJson("""{"enrolment":7,"peers":{"1":{"node":1}},"self":null,"cursor":"old"}""");
-        (_host.IsOlder, _host.Lifetime) = (true, 30);
-        await using var machine = new MachineClient(_key, options);
-
-        await _host.Time.RunUntilAsync(() => _host.Count(Renewal) >= 5, TimeSpan.FromSeconds(1), "the renewals");
-        Assert.Equal((1, false), (machine.Current.Peers.Count, machine.Current.IsCurrent));
-        Assert.Contains("Upgrade the hosts", machine.Current.Failure!.Message, StringComparison.Ordinal);
-
-        _host.IsOlder = false;
-        await _host.Time.RunUntilAsync(() => machine.Current.IsCurrent, TimeSpan.FromSeconds(1), "the upgraded host");
-        Assert.Equal((new NodeId(7), null), (machine.Current.Node, machine.Current.Failure));
-    }
-
     [Fact]
     public async Task It_stays_on_an_overloaded_host_twice_before_it_moves()
     {

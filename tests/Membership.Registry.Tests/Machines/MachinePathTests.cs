@@ -135,14 +135,14 @@ public sealed class MachinePathTests : IDisposable
     }
 
     [Fact]
-    public async Task An_older_host_that_cannot_name_the_node_of_a_route_is_reported()
+    public async Task An_enrolment_that_does_not_name_the_node_of_a_route_is_reported()
     {
-        _host.IsOlder = true;
+        _host.Reject = _ => new() { Headers = { { HostRoutes.ClusterHeader, "" } } };
         var options = _host.Options($"https://{Name}");
         options.PeersRoute = "{node}/peers";
         await using var machine = new MachineClient(_key, options);
 
-        Assert.IsType<NotSupportedException>(await Wait.ForAsync(() => machine.Current.Failure, "the failure"));
+        Assert.IsType<InvalidOperationException>(await Wait.ForAsync(() => machine.Current.Failure, "the failure"));
         Assert.All(_host.Requests, request => Assert.Equal("/enrol", request.Uri.AbsolutePath));
     }
 

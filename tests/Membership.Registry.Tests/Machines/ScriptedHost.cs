@@ -19,9 +19,6 @@ internal sealed class ScriptedHost : HttpMessageHandler
 
     public int? Lifetime { get; set; }
 
-    /// <summary>Responds as release 1.1.0, which names neither the node nor its networks.</summary>
-    public bool IsOlder { get; set; }
-
     public Func<HttpRequestMessage, HttpResponseMessage?> Reject { get; set; } = _ => null;
 
     /// <summary>Chooses the requests that never get a response.</summary>
@@ -46,7 +43,7 @@ internal sealed class ScriptedHost : HttpMessageHandler
     public async Task<string> SendPageAsync()
     {
         var (cursor, lease) = ($"{Interlocked.Increment(ref _pages)}", Lifetime is null ? "" : $",\"lifetime_s\":{Lifetime}");
-        var own = IsOlder ? "" : ""","machine":{"node":7,"networks":[{"network":1,"name":"fleet","role":"member","tags":[],"values":{}}]}""";
+        var own = ""","machine":{"node":7,"networks":[{"network":1,"name":"fleet","role":"member","tags":[],"values":{}}]}""";
         await SendAsync($$"""{"peers":[{"node":1}],"removed":[],"cursor":"{{cursor}}"{{lease}}{{own}}}""");
         return cursor;
     }
@@ -69,10 +66,9 @@ internal sealed class ScriptedHost : HttpMessageHandler
         return new() { Content = new StreamContent(_stream.Reader.AsStream()) { Headers = { ContentType = new("text/event-stream") } } };
     }
 
-    private HttpResponseMessage Confirm()
+    private static HttpResponseMessage Confirm()
     {
         var response = new HttpResponseMessage { Content = new StringContent("welcome"), Headers = { { HostRoutes.ClusterHeader, "" } } };
-        if (IsOlder) return response;
         response.Headers.Add(HostRoutes.NodeHeader, "7");
         response.Headers.Add(HostRoutes.NetworkHeader, "1");
         return response;

@@ -25,19 +25,6 @@ public sealed class WireGuardAgentTests
     }
 
     [Fact]
-    public void A_state_file_of_release_1_1_0_keeps_its_node_addresses_and_peers()
-    {
-        const string File = """{"Me":{"Node":2,"Network":1,"Address":"fd00::2/96"},"Cursor":"c","Peers":{"3":"[Peer]"},"Addresses":["100.64.0.2/10"]}""";
-
-        var mesh = Mesh.Of(MachineState.FromJson(FormerFiles.ReadMesh(File)!.ToJson()))!;
-
-        Assert.Equal(new NodeId(2), mesh.Node);
-        Assert.Equal(["100.64.0.2/10"], mesh.Addresses);
-        Assert.Equal(["[Peer]"], mesh.Peers);
-        Assert.Null(FormerFiles.ReadMesh(File[..^9]));
-    }
-
-    [Fact]
     public void An_interface_gets_only_the_peers_of_the_latest_enrolments_network()
     {
         var state = MachineState.FromJson("""

@@ -33,7 +33,7 @@ internal sealed class RecordedMachine(Site site, Ledger ledger, string joinKey, 
     public int PeerCount => _saved?.Peers.Count ?? 0;
 
     /// <summary>Returns the applied configuration of a peer; null for another node.</summary>
-    public string? ConfigOf(uint node) => _saved?.Peers.TryGetValue(new(node), out var peer) is true ? peer.GetProperty("config").GetString() : null;
+    public string? ConfigOf(uint node) => _saved?.Peers.TryGetValue(new(node), out var peer) is true ? Tunnels.ConfigOf(peer).GetString() : null;
 
     /// <summary>Returns true when the service has accepted a renewal, and the stream has brought a change, both after this time.</summary>
     public bool IsServedSince(TimeSpan time) => _renewedAt > time && _appliedAt > time;
@@ -48,7 +48,6 @@ internal sealed class RecordedMachine(Site site, Ledger ledger, string joinKey, 
             Hosts = [Site.Address],
             JoinKey = joinKey,
             Cluster = Site.Cluster,
-            PeersRoute = "networks/{network}/wireguard/peers",
             IdOfPeer = _tunnels.Announce,
             SavedState = _saved,
             RenewalIntervalMax = RenewalInterval,

@@ -46,5 +46,7 @@ internal sealed class Tunnels
         return lost;
     }
 
-    private static bool HasTunnel(JsonElement peer) => !peer.GetProperty("config").ValueEquals("");
+    public static JsonElement ConfigOf(JsonElement peer) => peer.GetProperty("networks")[0].GetProperty("config");
+
+    private static bool HasTunnel(JsonElement peer) => !ConfigOf(peer).ValueEquals("");
 }

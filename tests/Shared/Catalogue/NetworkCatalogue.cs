@@ -293,7 +293,7 @@ internal static class NetworkCatalogue
 
     private static Dictionary<string, string> NetworkFields(string path) => new()
     {
-        [path + "join_rule"] = "`open`, `token` or `invite`. `approval` is reported as `invite`, because older clients reject other values.",
+        [path + "join_rule"] = "`open`, `token` or `invite`. `approval` is reported as `invite`, with the field `approval` set.",
         [path + "approval"] = "True if the join rule is `approval`.",
         [path + "members"] = "The member count. For the backbone, it is visible only to registry admins, unless `DirectoryAccess` is `open`.",
         [path + "owned_by_registry"] = "True if the registry owns the network, so that no member has the `owner` role.",

@@ -249,7 +249,7 @@ internal static class ValueCatalogue
             {
                 ["declarations"] = "The [declarations](declare_value.md), ordered by name.",
                 ["declarations[].name"] = "The name of the values.",
-                ["declarations[].readers"] = "`admins`, `holder` or `viewers`. `peers` is reported as `holder`, because older clients reject it.",
+                ["declarations[].readers"] = "`admins`, `holder` or `viewers`. `peers` is reported as `holder`, with the field `peers_read` set.",
                 ["declarations[].peers_read"] = "True if the declared `readers` is `peers`.",
                 ["declarations[].writers"] = "`admins` or `holder`.",
                 ["declarations[].max_bytes"] = "The maximum content size, or 0 for the default of 64 KiB.",

@@ -50,9 +50,6 @@ internal sealed class PeerProof(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> o
     /// <summary>The number of random bytes that each end sends.</summary>
     public const int NonceBytes = 16;
 
-    /// <summary>Identifies the key without revealing it.</summary>
-    public string KeyId { get; } = Convert.ToHexStringLower(HMACSHA256.HashData(key.Span, "membership peer key"u8).AsSpan(0, 4));
-
     /// <summary>Receives the id of a called replica that has another key.</summary>
     public Action<string>? Mismatched { get; init; }
 

@@ -96,9 +96,6 @@ internal sealed record PeerStatus
     /// <summary>The id of the second secret, which the replica accepts while the secret is replaced; null when there is none.</summary>
     public string? OtherSecretId { get; init; }
 
-    /// <summary>The value of <see cref="PeerProof.KeyId"/>; null without a key. A leader on 1.1.0 compares it before it raises the state version.</summary>
-    public string? PeerKeyId { get; init; }
-
     /// <summary>A text that is equal for replicas with the same admin tokens; null when the replica serves no clients, or when not reported.</summary>
     public string? AdminTokens { get; init; }
 
@@ -193,7 +190,6 @@ internal sealed record PeerStatus
         .With("SnapshotTime", I64, s => s.SnapshotTime, (s, value) => s with { SnapshotTime = value })
         .With("StateVersion", U32, s => s.StateVersion, (s, value) => s with { StateVersion = value })
         .With("SecretId", OptionalText, s => s.SecretId, (s, value) => s with { SecretId = value })
-        .With("PeerKeyId", OptionalText, s => s.PeerKeyId, (s, value) => s with { PeerKeyId = value })
         .With("AdminTokens", OptionalText, s => s.AdminTokens, (s, value) => s with { AdminTokens = value })
         .With("WeakTokens", OptionalNumber(I32), s => s.WeakTokens, (s, value) => s with { WeakTokens = value })
         .With("ClientAddress", OptionalText, s => s.ClientAddress, (s, value) => s with { ClientAddress = value })

@@ -5,7 +5,7 @@ using Membership.State;
 namespace Membership.Mutations;
 
 /// <summary>Adds a member. All ways to join use this class.</summary>
-/// <remarks>Source: command specification, <c>join_network</c>.</remarks>
+/// <remarks>Source: reference/commands/join_network.md.</remarks>
 internal static class Admission
 {
     /// <summary>Checks that the network has room for another member, and the node for another membership.</summary>

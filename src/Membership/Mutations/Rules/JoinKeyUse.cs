@@ -4,7 +4,7 @@ using Membership.State;
 namespace Membership.Mutations;
 
 /// <summary>Checks a join key, and admits a node with it.</summary>
-/// <remarks>Source: command specification, <c>join_with_key</c>.</remarks>
+/// <remarks>Source: reference/commands/join_with_key.md.</remarks>
 internal static class JoinKeyUse
 {
     /// <summary>Returns the key if it is live, the proof is right, and its sponsor is not suspended; otherwise null.</summary>
