@@ -1,4 +1,5 @@
 using Membership.Client;
+using Membership.Protocol.Machines;
 using Membership.Registry;
 using Membership.Web;
 using Membership.Web.Authentication;
@@ -33,12 +34,12 @@ public static class MembershipMachineEndpoints
         RequiredServices.Require<NodeSignatureHandler>(endpoints, "AddAuthentication().AddNodeSignatures");
         var machines = new MachineEndpoint(endpoints.ServiceProvider, options ?? new());
         var routes = endpoints.MapGroup("");
-        MembershipEnrolmentEndpoints.MapEnrolment(routes, "enrol", machines.EnrolAsync, warnsOfFallback: false);
-        MembershipEnrolmentEndpoints.MapRenewal(routes, "me/renewal", machines.RenewAsync);
-        MembershipPeerEndpoints.Map(routes, "peers", new(machines.Rendering));
-        Map(HttpMethods.Put, "me/values/{**name}", machines.PublishAsync, "Sets a value of a node.");
-        Map(HttpMethods.Put, HostRoutes.KeyRoute, machines.RotateAsync, "Replaces the key of a node.").WithMetadata(RoutePolicy.AdmitsSuspended);
-        Map(HttpMethods.Post, HostRoutes.LogoutRoute, machines.LeaveAsync, "Deregisters a node.").WithMetadata(RoutePolicy.AdmitsSuspended);
+        MembershipEnrolmentEndpoints.MapEnrolment(routes, MachineRoutes.Enrolment, machines.EnrolAsync, warnsOfFallback: false);
+        MembershipEnrolmentEndpoints.MapRenewal(routes, MachineRoutes.Renewal, machines.RenewAsync);
+        MembershipPeerEndpoints.Map(routes, MachineRoutes.Peers, new(machines.Rendering));
+        Map(HttpMethods.Put, MachineRoutes.Value, machines.PublishAsync, "Sets a value of a node.");
+        Map(HttpMethods.Put, MachineRoutes.Key, machines.RotateAsync, "Replaces the key of a node.").WithMetadata(RoutePolicy.AdmitsSuspended);
+        Map(HttpMethods.Post, MachineRoutes.Logout, machines.LeaveAsync, "Deregisters a node.").WithMetadata(RoutePolicy.AdmitsSuspended);
         return routes;
 
         IEndpointConventionBuilder Map(string method, string pattern, RequestDelegate serve, string summary)

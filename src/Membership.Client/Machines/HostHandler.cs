@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
 using System.Text.Json;
+using Membership.Protocol.Answers;
 using Membership.Protocol.Signing;
 
 namespace Membership.Client;
@@ -87,8 +88,8 @@ internal sealed class HostHandler : DelegatingHandler
     /// <summary>Returns the rejection in problem details or in a stream's last event; null without a code.</summary>
     public static Rejection? FindRejection(JsonElement json)
     {
-        if (json.ValueKind is not JsonValueKind.Object || FindText("code") is not { } name) return null;
-        return new(CodeText.TryParse(name, out var code) ? code : null, name, FindText("field")) { Detail = FindText("detail") };
+        if (json.ValueKind is not JsonValueKind.Object || FindText(AnswerNames.Code) is not { } name) return null;
+        return new(CodeText.TryParse(name, out var code) ? code : null, name, FindText(AnswerNames.Field)) { Detail = FindText(AnswerNames.Detail) };
 
         string? FindText(string field) => json.TryGetProperty(field, out var text) && text.ValueKind is JsonValueKind.String ? text.GetString() : null;
     }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json;
+using Membership.Protocol.Machines;
 using Microsoft.Extensions.Logging;
 
 namespace Membership.Client;
@@ -21,18 +22,18 @@ public sealed class MachineClientOptions
     public string? Cluster { get; set; }
 
     /// <summary>The route of <c>MapMembershipEnrolment</c>. Defaults to <c>enrol</c>.</summary>
-    public string EnrolmentRoute { get; set; } = "enrol";
+    public string EnrolmentRoute { get; set; } = MachineRoutes.Enrolment;
 
     /// <summary>The route of <c>MapMembershipPeers</c>. Defaults to <c>peers</c>. Routes may contain <c>{network}</c> and <c>{node}</c>.</summary>
     /// <remarks>These stand for the ids of the latest enrolment, so a machine that has never had a join key needs a route without them.</remarks>
-    public string PeersRoute { get; set; } = "peers";
+    public string PeersRoute { get; set; } = MachineRoutes.Peers;
 
     /// <summary>The route of <c>MapMembershipRenewal</c>, or any other that accepts a signed POST without a body. Defaults to <c>me/renewal</c>.</summary>
-    public string RenewalRoute { get; set; } = "me/renewal";
+    public string RenewalRoute { get; set; } = MachineRoutes.Renewal;
 
     /// <summary>Returns the node id in the host's JSON for a peer. By default, it reads the number in the property <c>node</c>.</summary>
     public Func<JsonElement, NodeId> IdOfPeer { get; set; } = static peer =>
-        peer.ValueKind is JsonValueKind.Object && peer.TryGetProperty("node"u8, out var id) && id.ValueKind is JsonValueKind.Number
+        peer.ValueKind is JsonValueKind.Object && peer.TryGetProperty(MachineFields.Node, out var id) && id.ValueKind is JsonValueKind.Number
             ? new(id.GetUInt32())
             : throw new JsonException("A peer has no number in the property 'node'. Add it on the host, or set IdOfPeer.");
 

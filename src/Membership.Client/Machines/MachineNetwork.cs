@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using System.Text.Json;
+using Membership.Protocol.Machines;
 
 namespace Membership.Client;
 
@@ -9,17 +10,17 @@ public sealed class MachineNetwork
 {
     internal MachineNetwork(JsonElement json)
     {
-        Network = new(json.GetProperty("network"u8).GetUInt16());
-        Name = json.GetProperty("name"u8).GetString()!;
-        Role = RoleText.TryParse(json.GetProperty("role"u8).GetString(), out var role) ? role : Role.None;
-        Tags = [.. json.GetProperty("tags"u8).EnumerateArray().Select(static tag => tag.GetString()!)];
-        Address = json.TryGetProperty("address"u8, out var address) ? IPAddress.Parse(address.GetString()!) : null;
-        AddressRange = json.TryGetProperty("address_range"u8, out var range) ? IPNetwork.Parse(range.GetString()!) : null;
-        ExpiresAt = json.TryGetProperty("expires_at"u8, out var seconds) ? DateTimeOffset.FromUnixTimeSeconds(seconds.GetInt64()) : null;
-        IsSuspended = json.TryGetProperty("suspended"u8, out _);
-        AwaitsApproval = json.TryGetProperty("awaits_approval"u8, out _);
-        IsTruncated = json.TryGetProperty("values_truncated"u8, out _);
-        var values = json.GetProperty("values"u8).EnumerateObject();
+        Network = new(json.GetProperty(MachineFields.Network).GetUInt16());
+        Name = json.GetProperty(MachineFields.Name).GetString()!;
+        Role = RoleText.TryParse(json.GetProperty(MachineFields.Role).GetString(), out var role) ? role : Role.None;
+        Tags = [.. json.GetProperty(MachineFields.Tags).EnumerateArray().Select(static tag => tag.GetString()!)];
+        Address = json.TryGetProperty(MachineFields.Address, out var address) ? IPAddress.Parse(address.GetString()!) : null;
+        AddressRange = json.TryGetProperty(MachineFields.AddressRange, out var range) ? IPNetwork.Parse(range.GetString()!) : null;
+        ExpiresAt = json.TryGetProperty(MachineFields.ExpiresAt, out var seconds) ? DateTimeOffset.FromUnixTimeSeconds(seconds.GetInt64()) : null;
+        IsSuspended = json.TryGetProperty(MachineFields.Suspended, out _);
+        AwaitsApproval = json.TryGetProperty(MachineFields.AwaitsApproval, out _);
+        IsTruncated = json.TryGetProperty(MachineFields.ValuesTruncated, out _);
+        var values = json.GetProperty(MachineFields.Values).EnumerateObject();
         Values = values.ToImmutableSortedDictionary(static value => value.Name, static value => value.Value, StringComparer.Ordinal);
     }
 

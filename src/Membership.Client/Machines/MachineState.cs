@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Membership.Protocol.Machines;
 
 namespace Membership.Client;
 
@@ -89,7 +90,7 @@ public sealed record MachineState
     {
         try
         {
-            return [.. machine.GetProperty("networks"u8).EnumerateArray().Select(static network => new MachineNetwork(network))];
+            return [.. machine.GetProperty(MachineFields.Networks).EnumerateArray().Select(static network => new MachineNetwork(network))];
         }
         catch (Exception e) when (e is KeyNotFoundException or InvalidOperationException or FormatException or ArgumentException)
         {

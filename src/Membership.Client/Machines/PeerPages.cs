@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using Membership.Protocol.Commands;
+using Membership.Protocol.Machines;
 
 namespace Membership.Client;
 
@@ -20,8 +21,8 @@ internal sealed class PeerPages(MachineState start, Func<JsonElement, NodeId> id
         foreach (var node in page.GetProperty(Field.Removed.Name).EnumerateArray()) peers.Remove(new NodeId(node.GetUInt32()));
         foreach (var peer in page.GetProperty(Field.Peers.Name).EnumerateArray()) peers[idOf(peer)] = Copy(peer);
         var next = State with { Peers = peers.ToImmutable(), Cursor = page.GetProperty(Field.Cursor.Name).GetString() };
-        if (page.TryGetProperty("machine"u8, out var machine))
-            next = next with { Machine = Copy(machine), Node = new(machine.GetProperty("node"u8).GetUInt32()), Self = null };
+        if (page.TryGetProperty(MachineFields.Machine, out var machine))
+            next = next with { Machine = Copy(machine), Node = new(machine.GetProperty(MachineFields.Node).GetUInt32()), Self = null };
 
         State = page.TryGetProperty(Field.Self.Name, out var self) ? next with { Self = Copy(self) } : next;
         Lifetime = page.TryGetProperty(Field.LifetimeS.Name, out var seconds) ? TimeSpan.FromSeconds(seconds.GetUInt32()) : null;

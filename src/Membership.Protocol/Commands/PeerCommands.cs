@@ -3,6 +3,7 @@ using Membership.Client;
 using Membership.Protocol.Answers;
 using Membership.Protocol.Forms;
 using Membership.Protocol.Json;
+using Membership.Protocol.Machines;
 using Membership.Protocol.Requests;
 using Membership.Queries;
 using static Membership.Protocol.Commands.AnswerParts;
@@ -12,7 +13,7 @@ namespace Membership.Protocol.Commands;
 /// <summary>The commands for the peers of a node.</summary>
 internal static class PeerCommands
 {
-    private static readonly NamedField Machine = new("machine", "On a host's route: the node's own networks.");
+    private static readonly NamedField Machine = new(MachineFields.Machine, "On a host's route: the node's own networks.");
     private static readonly Field<NodeId> AfterNode = Field.After.As(FieldTypes.AnyNode);
     private static readonly Field<ImmutableArray<string>> PairTexts = Field.Pairs.As(new ListType<string>(FieldTypes.Text, FieldTypes.ItemsKeptMax));
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text.Json;
 using Membership.Protocol.Commands;
+using Membership.Protocol.Machines;
 using Membership.Queries;
 
 namespace Membership.Registry.Handling;
@@ -11,15 +12,15 @@ internal static class MachineJsonWriter
 {
     public static byte[] Write(OwnRecord own, PeerRendering rendering) => WriteNode(own.Self.Node, json =>
     {
-        json.WriteStartArray("networks"u8);
+        json.WriteStartArray(MachineFields.Networks);
         foreach (var network in own.Networks)
         {
             StartMembership(json, network.Membership, rendering.AddressOf(own.Self, network.Membership.Network));
-            if (rendering.AddressRange is { } range) json.WriteString("address_range"u8, range);
-            json.WriteString("name"u8, network.Name);
-            if (network.ExpiresAtS is { } seconds) json.WriteNumber("expires_at"u8, seconds);
-            if (network.IsSuspended) json.WriteBoolean("suspended"u8, true);
-            if (network.AwaitsApproval) json.WriteBoolean("awaits_approval"u8, true);
+            if (rendering.AddressRange is { } range) json.WriteString(MachineFields.AddressRange, range);
+            json.WriteString(MachineFields.Name, network.Name);
+            if (network.ExpiresAtS is { } seconds) json.WriteNumber(MachineFields.ExpiresAt, seconds);
+            if (network.IsSuspended) json.WriteBoolean(MachineFields.Suspended, true);
+            if (network.AwaitsApproval) json.WriteBoolean(MachineFields.AwaitsApproval, true);
             WriteValues(json, network.Values, network.IsTruncated);
             json.WriteEndObject();
         }
@@ -32,8 +33,8 @@ internal static class MachineJsonWriter
     /// <param name="hidden">The name of a member value to omit.</param>
     public static byte[] Write(Peer peer, Func<Peer, NetworkId, string?> addressOf, string hidden) => WriteNode(peer.Node, json =>
     {
-        json.WriteString("public_key"u8, peer.PublicKey.ToString());
-        json.WriteStartArray("networks"u8);
+        json.WriteString(MachineFields.PublicKey, peer.PublicKey.ToString());
+        json.WriteStartArray(MachineFields.Networks);
         foreach (var membership in peer.Networks)
         {
             StartMembership(json, membership, addressOf(peer, membership.Network));
@@ -50,7 +51,7 @@ internal static class MachineJsonWriter
         var buffer = new ArrayBufferWriter<byte>();
         using var json = new Utf8JsonWriter(buffer);
         json.WriteStartObject();
-        json.WriteNumber("node"u8, node.Value);
+        json.WriteNumber(MachineFields.Node, node.Value);
         writeFields(json);
         json.WriteEndObject();
         json.Flush();
@@ -60,17 +61,17 @@ internal static class MachineJsonWriter
     private static void StartMembership(Utf8JsonWriter json, SharedNetwork membership, string? address)
     {
         json.WriteStartObject();
-        json.WriteNumber("network"u8, membership.Network.Value);
-        json.WriteString("role"u8, membership.Role.ToText());
-        json.WriteStartArray("tags"u8);
+        json.WriteNumber(MachineFields.Network, membership.Network.Value);
+        json.WriteString(MachineFields.Role, membership.Role.ToText());
+        json.WriteStartArray(MachineFields.Tags);
         foreach (var tag in membership.Tags) json.WriteStringValue(tag);
         json.WriteEndArray();
-        if (address is not null) json.WriteString("address"u8, address);
+        if (address is not null) json.WriteString(MachineFields.Address, address);
     }
 
     private static void WriteValues(Utf8JsonWriter json, IEnumerable<StoredValue> values, bool isTruncated)
     {
-        json.WriteStartObject("values"u8);
+        json.WriteStartObject(MachineFields.Values);
         foreach (var (_, name, content, _) in values)
         {
             json.WritePropertyName(name);
@@ -79,6 +80,6 @@ internal static class MachineJsonWriter
         }
 
         json.WriteEndObject();
-        if (isTruncated) json.WriteBoolean("values_truncated"u8, true);
+        if (isTruncated) json.WriteBoolean(MachineFields.ValuesTruncated, true);
     }
 }

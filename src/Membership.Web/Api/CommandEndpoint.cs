@@ -1,5 +1,6 @@
 using System.Globalization;
 using Membership.Protocol.Answers;
+using Membership.Protocol.Machines;
 using Membership.Registry;
 using Membership.Registry.Requests;
 using Membership.Registry.Throttling;
@@ -42,9 +43,9 @@ internal sealed class CommandEndpoint(IServiceProvider services)
     /// <summary>Answers a request that a node has signed for a host's route.</summary>
     public Task FollowPeersAsync(HttpContext context, PeerRoute route)
     {
-        context.Response.Headers[Client.HostRoutes.ClusterHeader] = _handlers.Value.Replica.ClusterId;
+        context.Response.Headers[MachineHeaders.Cluster] = _handlers.Value.Replica.ClusterId;
         var spreadMs = Math.Min(SpreadMaxMs, Limits.Sources.Connections * ReconnectCostMs / Environment.ProcessorCount);
-        context.Response.Headers[Client.HostRoutes.SpreadHeader] = spreadMs.ToString(CultureInfo.InvariantCulture);
+        context.Response.Headers[MachineHeaders.Spread] = spreadMs.ToString(CultureInfo.InvariantCulture);
         return _admission.ServeAsync(context, _ => ServeAsync(context, PeerRoute.Command, route));
     }
 
@@ -82,7 +83,7 @@ internal sealed class CommandEndpoint(IServiceProvider services)
             var shown = RequestBody.ReadToken(context);
             var refusal = route is null ? await body.ReadAsync(() => ProveAsync(context, shown, source, token), token) : null;
             var request = route?.Read(context) ?? (refusal is null ? await body.ParseAsync(command, shown, _handlers.Value.Parser.Strict) : default);
-            if (!EventIds.TryResume(context.Request, request.Request)) refusal = ErrorContent.Of(new(Code.InvalidArgument) { Field = EventIds.Header });
+            if (!EventIds.TryResume(context.Request, request.Request)) refusal = ErrorContent.Of(new(Code.InvalidArgument) { Field = MachineHeaders.Cursor });
             var answer = refusal ?? await _handlers.Value.HandleAsync(
                 request, source with { SendPage = page => SendPageAsync(context, page, history, buffers) }, Turn.None, command, token);
             Payer? caller = answer.HasShownCredential ? Payer.Of(answer.Caller) : null;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Membership.Protocol.Machines;
 using Membership.Protocol.Requests;
 using Microsoft.AspNetCore.Http;
 
@@ -7,9 +8,6 @@ namespace Membership.Web.Api;
 /// <summary>The ids of server-sent events. An id has the cluster and the next revision, such as <c>ops:13</c>. For peers, it is the cursor.</summary>
 internal static class EventIds
 {
-    /// <summary>The header with which a client continues a stream.</summary>
-    public const string Header = "Last-Event-ID";
-
     /// <summary>Returns the line with the id of a page. An error and a page that reports discarded events have none.</summary>
     /// <remarks>Thousands of watchers receive the same page, so the method does not parse it. The cluster precedes the events, and the revision follows them.</remarks>
     public static byte[] LineOf(ReadOnlySpan<byte> page)
@@ -32,7 +30,7 @@ internal static class EventIds
     /// <remarks>A signature does not cover the header, so the header cannot move a watch before its <c>from_revision</c>.</remarks>
     public static bool TryResume(HttpRequest http, Request? request)
     {
-        if (request?.Command is not (Watch or WatchPeers) || http.Headers[Header].ToString() is not { Length: > 0 } id) return true;
+        if (request?.Command is not (Watch or WatchPeers) || http.Headers[MachineHeaders.Cursor].ToString() is not { Length: > 0 } id) return true;
         if (request.Command is WatchPeers peers) request.Command = peers with { Cursor = id };
         if (request.Command is not Watch watch) return true;
         if (id.Split(':') is not [{ Length: > 0 } cluster, var number] || !ulong.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var next))

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Membership.Protocol.Commands;
+using Membership.Protocol.Machines;
 using Membership.Protocol.Requests;
 using Membership.Queries;
 using Membership.Registry;
@@ -33,7 +34,7 @@ internal sealed class PeerRoute
     public ReadRequest Read(HttpContext context)
     {
         var caller = context.User.GetActor();
-        var read = Compose(caller.Node, context.GetRouteValue("network") as string);
+        var read = Compose(caller.Node, context.GetRouteValue(MachineRoutes.NetworkParameter) as string);
         read.Request?.Caller = caller;
         if (_values is null && read.Request?.Command is WatchPeers watch)
             read.Request.Command = watch with { Selection = watch.Selection with { Names = [PeerSelection.AllValues] } };

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Membership.Client;
 using Membership.Protocol.Answers;
+using Membership.Protocol.Machines;
 using Membership.Protocol.Requests;
 using Membership.Protocol.Tokens;
 
@@ -19,10 +20,12 @@ internal static class EnrolmentBody
         {
             using var json = JsonDocument.Parse(new MemoryStream(body.ToArray()));
             var fields = json.RootElement;
-            if (!PublicKey.TryParse(Find(fields, "publicKey") ?? "", out var key)) return Refuse("publicKey", "must be an Ed25519 key in base64");
-            if (Find(fields, "joinKey") is not { } joinKey || JoinKeyText.Parse(joinKey) is null)
-                return Refuse("joinKey", "is not a whole join key, which begins with mjk_");
-            return Find(fields, "proof") is { } proof ? (new(key, joinKey, proof), null) : Refuse("proof", "must be a string");
+            if (!PublicKey.TryParse(Find(fields, MachineFields.EnrolmentPublicKey) ?? "", out var key))
+                return Refuse(MachineFields.EnrolmentPublicKey, "must be an Ed25519 key in base64");
+            if (Find(fields, MachineFields.EnrolmentJoinKey) is not { } joinKey || JoinKeyText.Parse(joinKey) is null)
+                return Refuse(MachineFields.EnrolmentJoinKey, "is not a whole join key, which begins with mjk_");
+            if (Find(fields, MachineFields.EnrolmentProof) is not { } proof) return Refuse(MachineFields.EnrolmentProof, "must be a string");
+            return (new(key, joinKey, proof), null);
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {

@@ -23,14 +23,19 @@ internal sealed class Problem(Code? code, int status, string detail) : IResult
     public static Problem Of(MembershipRequestException e) => new(e.Code, e.Code.ToHttpStatus(), TextOf(e))
     {
         CodeName = e.CodeName,
-        Members = [("field", e.Field), ("step", e.Step), ("condition", e.Condition), ("expires_at", e.ExpiresAt?.ToUnixTimeSeconds())],
+        Members =
+        [
+            (AnswerNames.Field, e.Field), (AnswerNames.Step, e.Step), (AnswerNames.Condition, e.Condition),
+            (AnswerNames.ExpiresAt, e.ExpiresAt?.ToUnixTimeSeconds()),
+        ],
         RetryAfter = e.RetryAfter,
     };
 
     public Task ExecuteAsync(HttpContext httpContext)
     {
         var details = new ProblemDetails { Status = status, Detail = detail };
-        foreach (var (name, value) in Members.Prepend(("code", CodeName)).Where(member => member.Item2 is not null)) details.Extensions[name] = value;
+        foreach (var (name, value) in Members.Prepend((AnswerNames.Code, CodeName)).Where(member => member.Item2 is not null))
+            details.Extensions[name] = value;
         HttpAdmission.SetRetryAfter(httpContext.Response, status, RetryAfter);
         HttpAdmission.CloseIfUnavailable(httpContext, code);
         var result = TypedResults.Problem(details);

@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Membership.Client;
 using Membership.Protocol.Commands;
+using Membership.Protocol.Machines;
 using Membership.Queries;
 using Membership.Registry;
 using Membership.Registry.Handling;
@@ -47,9 +48,9 @@ internal sealed class MachineEndpoint
     public async Task<IResult> EnrolAsync(EnrolmentContext machine)
     {
         var (enrolled, address) = _addresses is null ? (await machine.EnrolAsync(_addSteps), null) : await EnrolWithAddressAsync(machine, _addresses);
-        var response = new JsonObject { ["node"] = enrolled.Node.Value, ["network"] = enrolled.Network.Value };
-        if (address is not null) response["address"] = address;
-        if (enrolled.KeyNotApplied) response["key_not_applied"] = true;
+        var response = new JsonObject { [MachineFields.Node] = enrolled.Node.Value, [MachineFields.Network] = enrolled.Network.Value };
+        if (address is not null) response[MachineFields.Address] = address;
+        if (enrolled.KeyNotApplied) response[MachineFields.KeyNotApplied] = true;
         return TypedResults.Text(response.ToJsonString(), "application/json");
     }
 
@@ -68,7 +69,7 @@ internal sealed class MachineEndpoint
 
     public async Task PublishAsync(HttpContext context)
     {
-        var name = context.GetRouteValue("name") as string ?? "";
+        var name = context.GetRouteValue(MachineRoutes.NameParameter) as string ?? "";
         await ChangeAsync(context, async change =>
         {
             var body = await ReadJsonAsync(context);
@@ -100,7 +101,7 @@ internal sealed class MachineEndpoint
 
     private async Task ChangeAsync(HttpContext context, Func<Transaction, Task> addStep)
     {
-        context.Response.Headers[HostRoutes.ClusterHeader] = Replica.ClusterId;
+        context.Response.Headers[MachineHeaders.Cluster] = Replica.ClusterId;
         try
         {
             var change = new Transaction();
@@ -129,7 +130,7 @@ internal sealed class MachineEndpoint
 
     private void Confirm(HttpContext context)
     {
-        context.Response.Headers[HostRoutes.ClusterHeader] = Replica.ClusterId;
+        context.Response.Headers[MachineHeaders.Cluster] = Replica.ClusterId;
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 

@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Membership.Protocol.Commands;
 using Membership.Protocol.Forms;
+using Membership.Protocol.Machines;
 using Membership.Protocol.Requests;
 using Membership.Protocol.Signing;
 using Membership.Web.Api;
@@ -85,7 +86,7 @@ internal static class OpenApiDocument
             ["operationId"] = command.Name,
             ["summary"] = command.Summary,
             ["parameters"] = new JsonArray(isWatch
-                ? Header(EventIds.Header, "The id of the last event of an earlier stream. The watch continues after it.")
+                ? Header(MachineHeaders.Cursor, "The id of the last event of an earlier stream. The watch continues after it.")
                 : Header(RequestBody.KeyHeader, $"The field {FieldNames.IdempotencyKey} of a change that is not signed.")),
             ["requestBody"] = new JsonObject
             {

@@ -1,5 +1,6 @@
 using System.Net;
 using Membership.Client;
+using Membership.Protocol.Machines;
 using Membership.Protocol.Signing;
 
 namespace Membership.Registry.Tests.Machines;
@@ -169,7 +170,7 @@ public sealed class MachinePaceTests : IDisposable
         foreach (var machine in fleet) await machine.DisposeAsync();
 
         static HttpResponseMessage EndingStream() =>
-            new() { Content = new StringContent("", encoding: null, "text/event-stream"), Headers = { { HostRoutes.SpreadHeader, "19000" } } };
+            new() { Content = new StringContent("", encoding: null, "text/event-stream"), Headers = { { MachineHeaders.Spread, "19000" } } };
     }
 
     [Fact]

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Membership.Client;
+using Membership.Protocol.Machines;
 using Membership.Protocol.Signing;
 using Membership.Registry.Tests.Handlers;
 using Membership.Registry.Tests.Web;
@@ -137,7 +138,7 @@ public sealed class MachinePathTests : IDisposable
     [Fact]
     public async Task An_enrolment_that_does_not_name_the_node_of_a_route_is_reported()
     {
-        _host.Reject = _ => new() { Headers = { { HostRoutes.ClusterHeader, "" } } };
+        _host.Reject = _ => new() { Headers = { { MachineHeaders.Cluster, "" } } };
         var options = _host.Options($"https://{Name}");
         options.PeersRoute = "{node}/peers";
         await using var machine = new MachineClient(_key, options);

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Http.Json;
 using Membership.Client;
+using Membership.Protocol.Machines;
 using Membership.Protocol.Signing;
 using Membership.Registry.Tests.Handlers;
 
@@ -168,7 +169,7 @@ public sealed class MachineRetryTests : IDisposable
             Assert.Equal(avoids && step < 6, await IsNextConnectionNewAsync());
         }
 
-        static HttpResponseMessage Success(HttpContent content) => new() { Content = content, Headers = { { HostRoutes.ClusterHeader, "" } } };
+        static HttpResponseMessage Success(HttpContent content) => new() { Content = content, Headers = { { MachineHeaders.Cluster, "" } } };
 
         async Task<bool> IsNextConnectionNewAsync()
         {

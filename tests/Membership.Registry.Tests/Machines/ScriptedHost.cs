@@ -4,6 +4,7 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Text;
 using Membership.Client;
+using Membership.Protocol.Machines;
 
 namespace Membership.Registry.Tests.Machines;
 
@@ -68,9 +69,9 @@ internal sealed class ScriptedHost : HttpMessageHandler
 
     private static HttpResponseMessage Confirm()
     {
-        var response = new HttpResponseMessage { Content = new StringContent("welcome"), Headers = { { HostRoutes.ClusterHeader, "" } } };
-        response.Headers.Add(HostRoutes.NodeHeader, "7");
-        response.Headers.Add(HostRoutes.NetworkHeader, "1");
+        var response = new HttpResponseMessage { Content = new StringContent("welcome"), Headers = { { MachineHeaders.Cluster, "" } } };
+        response.Headers.Add(MachineHeaders.Node, "7");
+        response.Headers.Add(MachineHeaders.Network, "1");
         return response;
     }
 }
