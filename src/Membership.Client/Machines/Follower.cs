@@ -34,7 +34,7 @@ internal sealed class Follower(MachineClientOptions options, HostRoutes routes, 
         {
             await EnrolAsync().ConfigureAwait(false);
         }
-        catch (MembershipRequestException e) when (IsFinal(e))
+        catch (MembershipRequestException e) when (e.IsFinal)
         {
             stage.Update(static now => now with { JoinKey = JoinKeyStep.Presented });
             Retries.Log(options.Logger, logger => Retries.LogRejectedKey(logger, e.Message));
@@ -42,9 +42,6 @@ internal sealed class Follower(MachineClientOptions options, HostRoutes routes, 
 
         succeeded();
     }
-
-    // A waiting or suspended machine keeps its short retries, because they renew its lease.
-    private static bool IsFinal(MembershipRequestException e) => HostRoutes.IsDenial(e) && e.Code is not (Code.Suspended or Code.ApprovalPending);
 
     private bool IsKeyDue(MachineStage now) =>
         now is { JoinKey: JoinKeyStep.Due, HasNode: true } && options.JoinKey is not null && !now.IsSuspendedIn(routes.NetworkOfKey);
@@ -61,7 +58,7 @@ internal sealed class Follower(MachineClientOptions options, HostRoutes routes, 
                 if (routes.CanFollow(stage.Value.State) || stage.Value.IsLoggedOut) return;
             }
         }
-        catch (MembershipRequestException e) when (HostRoutes.IsDenial(e))
+        catch (MembershipRequestException e) when (e.Means(Meaning.Denied))
         {
             denial = e;
             calls.UpdateFor(start, now => now.Denied(e));
@@ -78,14 +75,14 @@ internal sealed class Follower(MachineClientOptions options, HostRoutes routes, 
         }
         catch (Exception e) when (!isListed && !stop.IsCancellationRequested && (denial ?? WithoutKey(e)) is { } shown)
         {
-            if (IsFinal(shown)) shown.Data[Retries.Denied] = true;
+            if (shown.IsFinal) shown.HasFailedJoin = true;
             throw shown;
         }
     }
 
     private static MembershipRequestException? WithoutKey(Exception failure)
     {
-        if (failure is not MembershipRequestException { Code: { } code } || !PeerSource.EndsAccess(code)) return null;
+        if (failure is not MembershipRequestException { Code: { } code } || !failure.Means(Meaning.EndsAccess)) return null;
         return new(Rejection.From(code) with { Detail = Remedies.NoJoinKey }, requestId: null);
     }
 
@@ -122,7 +119,7 @@ internal sealed class Follower(MachineClientOptions options, HostRoutes routes, 
         }
         catch (Exception e)
         {
-            if (HostRoutes.IsLasting(e)) _unfinished = null;
+            if (e.Means(Meaning.Lasting)) _unfinished = null;
             calls.UpdateFor(start, now => now.Rejected(e));
             throw;
         }

@@ -29,7 +29,7 @@ internal sealed class HostPath(Uri url, MachineClientOptions options)
     /// <summary>The base URL, which ends with a slash.</summary>
     public Uri Url => url;
 
-    /// <summary>Counts a rejection for overload, and returns false for each third. In a storm, moving on only costs another busy host a handshake.</summary>
+    /// <summary>Counts a rejection for overload, and returns false for each third. The machine then moves to another host.</summary>
     public bool ToleratesOverload() => Interlocked.Increment(ref _overloads) % OverloadsMax != 0;
 
     /// <summary>Records the failure of one of the client's own requests.</summary>
@@ -37,11 +37,14 @@ internal sealed class HostPath(Uri url, MachineClientOptions options)
     {
         lock (_sync)
         {
-            if (IsConnectionUseless(failure)) _distrustedAt = options.TimeProvider.GetTimestamp();
+            if (failure.Means(Meaning.BadConnection)) _distrustedAt = options.TimeProvider.GetTimestamp();
 
             // A request that was still waiting for a former address says nothing about the present one.
             if (!request.Options.TryGetValue(Choice, out var choice) || choice != _choices) return;
-            _needsAddress |= url.HostNameType is UriHostNameType.Dns && BlamesAddress(failure);
+
+            // With a chosen address, the handler has no other one to fall back on.
+            var blamesAddress = _address is null ? failure.Means(Meaning.BadAddress) : !failure.Means(Meaning.Routine);
+            _needsAddress |= url.HostNameType is UriHostNameType.Dns && blamesAddress;
         }
     }
 
@@ -65,24 +68,6 @@ internal sealed class HostPath(Uri url, MachineClientOptions options)
             request.RequestUri = new UriBuilder(request.RequestUri!) { Host = $"{_address}" }.Uri;
         }
     }
-
-    // A known code shows that the connection leads to a host, and a transport error that it has closed. Anything else would happen again on it.
-    private static bool IsConnectionUseless(Exception failure) => failure switch
-    {
-        MembershipRequestException rejected => rejected.Code is null,
-        HttpRequestException { StatusCode: null } failed => failed.HttpRequestError is HttpRequestError.ConfigurationLimitExceeded,
-        _ => failure is not IOException,
-    };
-
-    // Proxies close streams routinely. The handler moves on by itself from an address that refuses connections, but not from one that accepts them.
-    private bool BlamesAddress(Exception failure) => failure switch
-    {
-        IOException => false,
-        _ when _address is not null => true,
-        HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError } => false,
-        MembershipRequestException { Code: { } code } => code is Code.Unavailable or Code.WrongCluster,
-        _ => true,
-    };
 
     // The name itself stands for the first address, which the handler tries first, for longer than a request waits.
     private void ChooseAddress(IPAddress[] addresses)

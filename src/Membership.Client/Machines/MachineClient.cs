@@ -155,7 +155,7 @@ public sealed class MachineClient : IAsyncDisposable
         if (end.NextKey == next) ExceptionDispatchInfo.Throw(FindDenial(end)!);
 
         static Exception? FindDenial(MachineStage stage) =>
-            stage.Failures.TryGetValue(MachineTasks.Rotating, out var failure) && HostRoutes.IsDenial(failure) ? failure : null;
+            stage.Failures.TryGetValue(MachineTasks.Rotating, out var failure) && failure.Means(Meaning.Denied) ? failure : null;
     }
 
     /// <summary>Stops the client, and saves its state if it has a folder. The node stays registered, and <see cref="Current"/> keeps the last peers.</summary>

@@ -105,17 +105,17 @@ internal sealed record MachineStage(MachineState State)
     public MachineStage Rejected(Exception failure) => failure switch
     {
         MembershipRequestException { Code: Code.WrongCluster } => JoinKey is JoinKeyStep.Due ? this with { JoinKey = JoinKeyStep.Unconfirmed } : this,
-        MembershipRequestException { Code: var code } when PeerSource.EndsAccess(code) => Lost(failure),
+        _ when failure.Means(Meaning.EndsAccess) => Lost(failure),
         MembershipRequestException { Field: var name } when name == Field.Cursor.Name => this with { State = State with { Cursor = null } },
 
         // Without a cursor, a host cannot tell a machine that has lost its access from one that never had any.
         HttpRequestException { StatusCode: HttpStatusCode.Forbidden } when State is { Cursor: null, Peers.IsEmpty: false } => Lost(failure),
 
         // Whatever has responded in place of the host may also have swallowed a published value.
-        _ when HostRoutes.IsFalseSuccess(failure) => this with { Generation = Generation + 1 },
+        _ when failure.Means(Meaning.FalseSuccess) => this with { Generation = Generation + 1 },
 
         // A new join key may be what the route's policy needs.
-        _ => HostRoutes.IsLasting(failure) ? Confirmed() : this,
+        _ => failure.Means(Meaning.Lasting) ? Confirmed() : this,
     };
 
     /// <summary>Drops the peers at once, so that the machine is logged out even while no host responds.</summary>

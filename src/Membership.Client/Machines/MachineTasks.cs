@@ -156,7 +156,7 @@ internal sealed class MachineTasks
         {
             await _calls.SendAsync(key => _routes.LeaveAsync(new(key, new() { Cursor = now.CursorOfLogout }), _stop)).ConfigureAwait(false);
         }
-        catch (MembershipRequestException e) when (SignedCalls.IsUnknownSigner(e))
+        catch (MembershipRequestException e) when (e.Means(Meaning.UnknownSigner))
         {
             // The machine has no node, for example because the response to an earlier attempt was lost.
         }

@@ -6,9 +6,6 @@ namespace Membership.Client;
 /// <summary>Runs the background tasks of a <see cref="MachineClient"/>. Each retries on its own, so that a rejected one cannot hold up the others.</summary>
 internal sealed partial class Retries(MachineClientOptions options, Watched<MachineStage> stage, CancellationToken stop)
 {
-    /// <summary>The key in <see cref="Exception.Data"/> that marks a machine's rejected attempt to become a member.</summary>
-    public const string Denied = "Membership.Denied";
-
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(8);
 
@@ -61,8 +58,8 @@ internal sealed partial class Retries(MachineClientOptions options, Watched<Mach
             {
                 stage.Update(now => matters(now) ? now.With(task, e) : now);
                 Log(options.Logger, logger => LogFailure(logger, task, e.Message));
-                var demanded = e.Data[HostRoutes.RetryAfter] as TimeSpan? ?? (e as MembershipRequestException)?.RetryAfter ?? TimeSpan.Zero;
-                if (e.Data.Contains(Denied)) await afterDenial.PauseAsync(stop);
+                var demanded = e.RetryDelay ?? TimeSpan.Zero;
+                if (e.HasFailedJoin) await afterDenial.PauseAsync(stop);
                 else await backOff.PauseAsync(stop, demanded < RetryAfterMax ? demanded : RetryAfterMax);
             }
         }

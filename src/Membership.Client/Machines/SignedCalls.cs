@@ -5,9 +5,6 @@ namespace Membership.Client;
 /// <summary>Sends a machine's requests with whichever of its keys the registry has. Thread-safe.</summary>
 internal sealed class SignedCalls(MachineKeys keys, HostRoutes routes, Watched<MachineStage> stage, CancellationToken stop)
 {
-    /// <summary>Returns true for the rejections that are certainly about the signer. On a host's own route, <c>not_a_member</c> may be about anyone.</summary>
-    public static bool IsUnknownSigner(Exception failure) => failure is MembershipRequestException { Code: Code.UnknownSigner or Code.StaleCredential };
-
     /// <summary>Sends a request. If a rotation has replaced the key, even one whose response was lost, it sends the request again with the new key.</summary>
     public async Task SendAsync(Func<NodeKey, Task> send)
     {
@@ -19,7 +16,7 @@ internal sealed class SignedCalls(MachineKeys keys, HostRoutes routes, Watched<M
                 await send(key).ConfigureAwait(false);
                 return;
             }
-            catch (MembershipRequestException e) when (IsUnknownSigner(e) || e.Code is Code.KeyInUse)
+            catch (MembershipRequestException e) when (e.Means(Meaning.UnknownSigner) || e.Code is Code.KeyInUse)
             {
                 if (!await IsReplacedAsync(key).ConfigureAwait(false)) throw;
             }
@@ -33,7 +30,7 @@ internal sealed class SignedCalls(MachineKeys keys, HostRoutes routes, Watched<M
         {
             await SendAsync(key => send(new(key, sender.State))).ConfigureAwait(false);
         }
-        catch (MembershipRequestException e) when (IsUnknownSigner(e))
+        catch (MembershipRequestException e) when (e.Means(Meaning.UnknownSigner))
         {
             UpdateFor(sender, now => now.Rejected(e));
             throw;
@@ -54,7 +51,7 @@ internal sealed class SignedCalls(MachineKeys keys, HostRoutes routes, Watched<M
             keys.Adopt(next);
             return true;
         }
-        catch (MembershipRequestException e) when (IsUnknownSigner(e))
+        catch (MembershipRequestException e) when (e.Means(Meaning.UnknownSigner))
         {
             return keys.Current != rejected;
         }

@@ -165,7 +165,7 @@ public sealed class MachinePaceTests : IDisposable
 
         await _host.Time.RunUntilAsync(() => _host.Count("/peers") >= 2 * Machines, TimeSpan.FromSeconds(0.1), "the retries");
 
-        Assert.Equal(spreads, fleet.Any(machine => machine.Current.Failure!.Data[HostRoutes.RetryAfter] is TimeSpan { TotalSeconds: > 10 }));
+        Assert.Equal(spreads, fleet.Any(machine => machine.Current.Failure!.RetryDelay is TimeSpan { TotalSeconds: > 10 }));
         if (spreads) Assert.True(_host.Time.GetUtcNow() - brokenAt > TimeSpan.FromSeconds(10));
         foreach (var machine in fleet) await machine.DisposeAsync();
 
