@@ -51,6 +51,6 @@ public sealed record NewJoinKey
     [SuppressMessage("Design", "CA1044", Justification = "Without a getter, serializers and the reflection binder skip it.")]
     public IConfigurationSection ExpirySetting { set => Expiry = Setting.Read(value, TextTypeConverter.ParseExpiry) ?? Expiry; }
 
-    // The default is sent too, because it is part of the fingerprint by which a retry is recognized.
+    // On the wire, 0 means no limit.
     internal uint? SentUses => Uses == Unlimited ? 0 : Uses ?? CreateJoinKey.DefaultUses;
 }
