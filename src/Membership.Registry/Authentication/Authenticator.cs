@@ -1,5 +1,6 @@
 using Membership.Protocol.Requests;
 using Membership.Queries;
+using Membership.Registry.Admission;
 using Membership.Registry.Requests;
 using Membership.Replication;
 

@@ -1,8 +1,8 @@
 using Membership.Protocol.Answers;
 using Membership.Protocol.Requests;
+using Membership.Registry.Admission;
 using Membership.Registry.Authentication;
 using Membership.Registry.Requests;
-using Membership.Registry.Throttling;
 using Membership.Replication;
 
 namespace Membership.Registry.Handling;

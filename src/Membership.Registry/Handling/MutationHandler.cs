@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Membership.Protocol.Answers;
 using Membership.Protocol.Requests;
+using Membership.Registry.Admission;
 using Membership.Registry.Authentication;
 using Membership.Registry.Requests;
 using Membership.Registry.Telemetry;

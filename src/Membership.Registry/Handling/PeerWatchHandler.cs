@@ -4,6 +4,7 @@ using Membership.Protocol.Answers;
 using Membership.Protocol.Commands;
 using Membership.Protocol.Requests;
 using Membership.Queries;
+using Membership.Registry.Admission;
 using Membership.Registry.Authentication;
 using Membership.Registry.Requests;
 using Membership.Registry.Telemetry;

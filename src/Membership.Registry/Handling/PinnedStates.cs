@@ -1,4 +1,5 @@
-using Membership.Registry.Throttling;
+using Membership.Registry.Admission;
+using Membership.Registry.Requests;
 using Membership.Replication;
 using Membership.State;
 

@@ -5,9 +5,9 @@ using Membership.Events;
 using Membership.Protocol.Answers;
 using Membership.Protocol.Requests;
 using Membership.Queries;
+using Membership.Registry.Admission;
 using Membership.Registry.Authentication;
 using Membership.Registry.Requests;
-using Membership.Registry.Throttling;
 using Membership.Replication;
 using Membership.Replication.Watch;
 

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Membership.Registry.Throttling;
 
 namespace Membership.Registry.Requests;
 

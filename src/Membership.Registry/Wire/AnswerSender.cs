@@ -2,8 +2,8 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.IO.Pipelines;
 using Membership.Protocol.Frames;
+using Membership.Registry.Admission;
 using Membership.Registry.Requests;
-using Membership.Registry.Throttling;
 using Microsoft.AspNetCore.Connections;
 
 namespace Membership.Registry.Wire;

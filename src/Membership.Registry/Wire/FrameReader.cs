@@ -2,8 +2,8 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Net.Sockets;
 using Membership.Protocol.Frames;
+using Membership.Registry.Admission;
 using Membership.Registry.Requests;
-using Membership.Registry.Throttling;
 using Membership.Replication;
 
 namespace Membership.Registry.Wire;

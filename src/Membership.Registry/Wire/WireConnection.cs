@@ -1,9 +1,9 @@
 using System.Threading.Channels;
 using Membership.Protocol.Requests;
+using Membership.Registry.Admission;
 using Membership.Registry.Handling;
 using Membership.Registry.Requests;
 using Membership.Registry.Telemetry;
-using Membership.Registry.Throttling;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 

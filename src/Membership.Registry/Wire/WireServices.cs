@@ -1,7 +1,7 @@
 using Membership.Protocol.Requests;
+using Membership.Registry.Admission;
 using Membership.Registry.Requests;
 using Membership.Registry.Telemetry;
-using Membership.Registry.Throttling;
 using Microsoft.Extensions.Logging;
 
 namespace Membership.Registry.Wire;

@@ -1,4 +1,5 @@
 using Membership.Replication.Maintenance;
+using Membership.Replication.Overload;
 using Membership.Replication.Raft;
 using Membership.Replication.Readers;
 using Membership.Replication.Requests;

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Membership.Replication.Overload;
 using Membership.Replication.Telemetry;
 using Membership.State;
 

@@ -1,5 +1,6 @@
 using Membership.Protocol.Answers;
 using Membership.Replication.Certificates;
+using Membership.Replication.Overload;
 using Membership.Replication.Telemetry;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 

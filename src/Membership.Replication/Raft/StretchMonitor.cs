@@ -1,3 +1,4 @@
+using Membership.Replication.Overload;
 using Membership.Replication.Storage;
 using Membership.Replication.Telemetry;
 using Membership.Replication.Transport;

@@ -1,5 +1,5 @@
 using System.Net;
-using Membership.Registry.Throttling;
+using Membership.Registry.Admission;
 using Membership.Replication.Telemetry;
 using Membership.Server.Settings;
 using Membership.Server.Web;

@@ -1,4 +1,4 @@
-using Membership.Registry.Throttling;
+using Membership.Registry.Admission;
 
 namespace Membership.Web.Authentication;
 

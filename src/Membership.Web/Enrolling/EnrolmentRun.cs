@@ -1,4 +1,5 @@
 using Membership.Client;
+using Membership.Registry.Admission;
 using Membership.Registry.Handling;
 using Membership.Web.Http;
 using Microsoft.AspNetCore.Http;

@@ -1,9 +1,10 @@
 using System.Globalization;
 using System.Net;
 using Membership.Registry;
+using Membership.Registry.Admission;
 using Membership.Registry.Handling;
+using Membership.Registry.Requests;
 using Membership.Registry.Telemetry;
-using Membership.Registry.Throttling;
 using Membership.Registry.Wire;
 using Membership.Replication;
 using Membership.Replication.Telemetry;

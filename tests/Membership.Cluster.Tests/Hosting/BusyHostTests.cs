@@ -1,6 +1,7 @@
 using Membership.Cluster.Tests.Support;
 using Membership.Replication;
 using Membership.Replication.Hosting;
+using Membership.Replication.Overload;
 using Membership.Replication.Telemetry;
 using Xunit;
 

@@ -1,3 +1,4 @@
+using Membership.Replication.Overload;
 using Membership.Replication.Telemetry;
 using Xunit;
 

@@ -1,4 +1,4 @@
-using Membership.Registry.Throttling;
+using Membership.Registry.Admission;
 using Membership.Registry.Wire;
 
 namespace Membership.Registry.Tests.Endpoint;

@@ -1,6 +1,7 @@
 using System.Net;
+using Membership.Registry.Admission;
+using Membership.Registry.Requests;
 using Membership.Registry.Tests.Handlers;
-using Membership.Registry.Throttling;
 using Membership.Registry.Wire;
 using static Membership.Registry.Tests.Handlers.RegistryClient;
 

@@ -2,8 +2,8 @@ using System.Net;
 using System.Text.Json.Nodes;
 using Membership.Protocol.Answers;
 using Membership.Protocol.Signing;
+using Membership.Registry.Admission;
 using Membership.Registry.Tests.Endpoint;
-using Membership.Registry.Throttling;
 using static Membership.Registry.Tests.Handlers.RegistryClient;
 
 namespace Membership.Registry.Tests.Handlers;

@@ -1,3 +1,4 @@
+using Membership.Registry.Admission;
 using Membership.Registry.Authentication;
 
 namespace Membership.Registry.Tests.Handlers;

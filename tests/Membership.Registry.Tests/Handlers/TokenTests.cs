@@ -1,7 +1,7 @@
 using System.Net;
 using Membership.Protocol.Answers;
+using Membership.Registry.Admission;
 using Membership.Registry.Tests.Endpoint;
-using Membership.Registry.Throttling;
 using static Membership.Registry.Tests.Handlers.RegistryClient;
 
 namespace Membership.Registry.Tests.Handlers;

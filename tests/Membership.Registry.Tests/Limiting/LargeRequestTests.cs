@@ -1,3 +1,4 @@
+using Membership.Registry.Admission;
 using Membership.Registry.Wire;
 
 namespace Membership.Registry.Tests.Limiting;

@@ -1,9 +1,10 @@
 using System.Net;
 using System.Reflection;
 using System.Text;
+using Membership.Registry.Admission;
+using Membership.Registry.Requests;
 using Membership.Registry.Tests.Handlers;
 using Membership.Registry.Tests.Readme;
-using Membership.Registry.Throttling;
 using Membership.Registry.Wire;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Server.Kestrel.Core;

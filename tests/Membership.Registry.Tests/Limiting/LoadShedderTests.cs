@@ -1,6 +1,7 @@
 using System.Net;
+using Membership.Registry.Admission;
 using Membership.Registry.Handling;
-using Membership.Registry.Throttling;
+using Membership.Replication.Overload;
 using Membership.Replication.Telemetry;
 
 namespace Membership.Registry.Tests.Limiting;

@@ -1,7 +1,7 @@
 using System.Net;
+using Membership.Registry.Admission;
 using Membership.Registry.Tests.Handlers;
 using Membership.Registry.Tests.Web;
-using Membership.Registry.Throttling;
 using Membership.Web.Http;
 using Microsoft.AspNetCore.Http;
 

@@ -1,5 +1,5 @@
 using System.IO.Pipelines;
-using Membership.Registry.Throttling;
+using Membership.Registry.Admission;
 using Membership.Web.Http;
 using Microsoft.AspNetCore.Connections.Features;
 

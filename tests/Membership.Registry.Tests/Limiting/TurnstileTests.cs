@@ -2,8 +2,8 @@ using System.Collections.Concurrent;
 using System.IO.Pipelines;
 using System.Net;
 using Membership.Client;
+using Membership.Registry.Admission;
 using Membership.Registry.Tests.Handlers;
-using Membership.Registry.Throttling;
 using Microsoft.AspNetCore.Connections;
 
 namespace Membership.Registry.Tests.Limiting;

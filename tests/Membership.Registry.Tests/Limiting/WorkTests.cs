@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.Text;
 using Membership.Protocol.Answers;
+using Membership.Registry.Admission;
 using Membership.Registry.Requests;
 using Membership.Registry.Tests.Handlers;
-using Membership.Registry.Throttling;
 using Membership.Registry.Wire;
 using static Membership.Registry.Tests.Handlers.RegistryClient;
 

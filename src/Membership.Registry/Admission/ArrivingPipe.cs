@@ -1,0 +1,70 @@
+using System.IO.Pipelines;
+using Microsoft.AspNetCore.Connections;
+
+namespace Membership.Registry.Admission;
+
+/// <summary>The transport of a new connection. Each step of its handshake and first request waits for a turn, ahead of newer connections.</summary>
+/// <remarks>Pacing only the first step is not enough. The later ones cost most, and thousands of them would enter the thread pool together.</remarks>
+internal sealed class ArrivingPipe(IDuplexPipe transport, Turnstile arrivals) : PipeReader, IDuplexPipe
+{
+    // Two steps of a TLS handshake, the settings of HTTP/2 and their acknowledgement, and the request.
+    private const int StepsMax = 5;
+    private const byte TlsHandshake = 22;
+
+    // Kestrel's 10 s for the handshake are already running.
+    private static readonly TimeSpan SecondWaitMax = TimeSpan.FromSeconds(4);
+
+    private readonly PipeReader _input = transport.Input;
+    private int _steps;
+    private bool _hasBegun;
+
+    public PipeReader Input => this;
+
+    public PipeWriter Output => transport.Output;
+
+    public override ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default)
+    {
+        var reading = _input.ReadAsync(cancellationToken);
+        if (!_hasBegun) return BeginAsync(reading);
+        return reading.IsCompleted || _steps == StepsMax ? reading : TakeTurnAsync(reading);
+    }
+
+    public override bool TryRead(out ReadResult result) => _input.TryRead(out result);
+
+    public override void AdvanceTo(SequencePosition consumed) => _input.AdvanceTo(consumed);
+
+    public override void AdvanceTo(SequencePosition consumed, SequencePosition examined) => _input.AdvanceTo(consumed, examined);
+
+    public override void CancelPendingRead() => _input.CancelPendingRead();
+
+    public override void Complete(Exception? exception = null) => _input.Complete(exception);
+
+    private async ValueTask<ReadResult> BeginAsync(ValueTask<ReadResult> reading)
+    {
+        _hasBegun = true;
+        var isLate = !reading.IsCompleted;
+        var read = await reading.ConfigureAwait(false);
+        if (read.Buffer.IsEmpty) return read;
+        if (isLate) await QueueAgainAsync().ConfigureAwait(false);
+
+        // Without TLS, the request follows at once, and the host's code may block.
+        if (read.Buffer.FirstSpan is not [TlsHandshake, ..]) await arrivals.Ahead;
+        return read;
+    }
+
+    private async ValueTask<ReadResult> TakeTurnAsync(ValueTask<ReadResult> reading)
+    {
+        _steps++;
+        var read = await reading.ConfigureAwait(false);
+        if (!read.Buffer.IsEmpty) await arrivals.Ahead;
+        return read;
+    }
+
+    // The connection had sent nothing at its first turn, which therefore cost nothing.
+    private async ValueTask QueueAgainAsync()
+    {
+        var queuedAt = arrivals.Time.GetTimestamp();
+        await arrivals;
+        if (arrivals.Time.GetElapsedTime(queuedAt) >= SecondWaitMax) throw new ConnectionAbortedException(SourceLimits.WaitedTooLong);
+    }
+}

@@ -1,0 +1,44 @@
+using Membership.Protocol.Answers;
+
+namespace Membership.Registry.Admission;
+
+/// <summary>The decision of the <see cref="Gate"/> about one request. Its disposal returns what the request has held.</summary>
+internal sealed class Permit : IDisposable
+{
+    public event Action? Ended;
+
+    /// <summary>The permit of a request without a cost.</summary>
+    public static Permit Free { get; } = new();
+
+    /// <summary>The answer to a refused request; null when the request may run.</summary>
+    public ErrorAnswer? Refusal { get; set; }
+
+    /// <summary>True when the caller's next transaction waits for the end of this permit.</summary>
+    public bool HoldsBackOthers { get; set; }
+
+    /// <summary>The revision of the outcome; 0 when nothing was proposed.</summary>
+    public ulong Revision { get; private set; }
+
+    /// <summary>The code of the outcome; null when the request has ended without one.</summary>
+    public Code? Code { get; private set; }
+
+    /// <summary>True when the request has not shown a new wrong join token.</summary>
+    public bool WasRight { get; private set; }
+
+    /// <summary>Ends the permit of a request that has an outcome.</summary>
+    public void End(in Outcome outcome)
+    {
+        if (Ended is null) return;
+        Revision = outcome.Revision;
+        Code = outcome.Code;
+        WasRight = outcome.Code != Membership.Code.JoinTokenInvalid || outcome.Repeated;
+        Dispose();
+    }
+
+    public void Dispose()
+    {
+        if (Ended is not { } ended) return;
+        Ended = null;
+        ended();
+    }
+}

@@ -1,0 +1,205 @@
+using System.Net;
+using Membership.Registry.Requests;
+using Membership.Registry.Wire;
+using Membership.Replication.Overload;
+using Membership.Replication.Telemetry;
+using Microsoft.AspNetCore.Connections;
+
+namespace Membership.Registry.Admission;
+
+/// <summary>Limits the connections, and the use by each source address.</summary>
+/// <param name="options">The limits.</param>
+/// <param name="time">The clock; null for the system clock.</param>
+/// <param name="report">Logs that a client has reached a limit; null for no log.</param>
+/// <remarks>Thread-safe. Sources without connections are removed. A request without an address has no limit.</remarks>
+internal sealed class SourceLimits(WireOptions options, TimeProvider? time = null, LimitReached? report = null)
+{
+    // A client may close its side right after its request, and still read the response.
+    private static readonly TimeSpan PromptTurn = TimeSpan.FromSeconds(1);
+
+    /// <summary>The reason for aborting a connection that had to make room.</summary>
+    public const string Evicted = "The place of the connection is needed. It has shown no credential, or is beyond its caller's share.";
+
+    public const string WaitedTooLong = "The connection has waited too long for its turn.";
+
+    private readonly Lock _sync = new();
+    private readonly TimeProvider _time = time ?? TimeProvider.System;
+    private readonly Dictionary<Payer, SourceUse> _connected = [];
+
+    // The connections that may have to make room, oldest first.
+    private readonly LinkedList<SourceLease> _spare = [];
+
+    // The other connections, except those of admins. They leave an eighth of the places, so that an admin always finds a free or a spare one.
+    private readonly Shares<Payer> _kept = new(KeptMax(options));
+    private readonly HealthReserve _reserve = new(time ?? TimeProvider.System);
+    private readonly OverloadSignal _exceeded = new(time ?? TimeProvider.System);
+    private int _connections;
+
+    /// <summary>The largest number of requests of one source at a time.</summary>
+    public int RequestsMax => options.InFlightPerSourceMax;
+
+    /// <summary>Announces a storm before it reaches a connection limit.</summary>
+    public OverloadSignal Overload { get; init; } = OverloadSignal.Shared;
+
+    /// <summary>A counted connection to a web server waits here before its TLS handshake and first request.</summary>
+    /// <remarks>A machine waits 20 seconds, and HTTP clients commonly allow 10 for a handshake.</remarks>
+    public Turnstile WebArrivals { get; } = NewArrivals(inOrderMax: TimeSpan.FromSeconds(9));
+
+    /// <summary>The same for the TCP port, whose clients by default give up a handshake after 2 seconds.</summary>
+    public Turnstile TcpArrivals { get; } = NewArrivals(inOrderMax: TimeSpan.FromSeconds(1));
+
+    /// <summary>The time for which the oldest new connection has waited; zero for none.</summary>
+    public TimeSpan Backlog => TimeSpan.FromTicks(Math.Max(WebArrivals.LongestWait.Ticks, TcpArrivals.LongestWait.Ticks));
+
+    /// <summary>Waits for a new connection's turn. Returns false, and closes it, if its handshake would be wasted because the client has given up.</summary>
+    public async ValueTask<bool> WaitForTurnAsync(ConnectionContext connection, Turnstile arrivals)
+    {
+        var arrivedAt = arrivals.Time.GetTimestamp();
+        await arrivals;
+        var waited = arrivals.Time.GetElapsedTime(arrivedAt);
+        if (waited >= PromptTurn) Overload.Raise();
+        var hasLeft = connection.ConnectionClosed.IsCancellationRequested && waited >= PromptTurn;
+        if (waited >= arrivals.WaitMax || hasLeft)
+        {
+            connection.Abort(new(WaitedTooLong));
+            return false;
+        }
+
+        connection.Transport = new ArrivingPipe(connection.Transport, arrivals);
+        return true;
+    }
+
+    /// <summary>The number of connections, without those in the reserve.</summary>
+    public int Connections => Volatile.Read(ref _connections);
+
+    /// <summary>
+    /// Counts a connection. When there are too many, the oldest spare one makes room, if it is older than the stall timeout or comes from a busier source.
+    /// Returns false when there is no room.
+    /// </summary>
+    /// <param name="address">The client's address.</param>
+    /// <param name="lease">Must be disposed when the connection ends. Null without an address.</param>
+    /// <param name="evict">Aborts the connection when it must make room; null when it never must.</param>
+    /// <param name="mayUseReserve">True to use the <see cref="HealthReserve"/> if there is no other room. It needs <paramref name="evict"/>.</param>
+    public bool TryConnect(IPAddress? address, out SourceLease? lease, Action? evict = null, bool mayUseReserve = false)
+    {
+        lease = null;
+        if (address is null) return true;
+        var source = Payer.Of(address);
+        string? limit;
+        SourceLease? victim = null;
+        lock (_sync)
+        {
+            var use = _connected.GetValueOrDefault(source) ?? new(source);
+            limit = FindReachedLimit(use);
+            if (limit is nameof(options.ConnectionsMax)) _exceeded.Raise();
+            if (limit is nameof(options.ConnectionsPerSourceMax)) (use.Exceeded ??= new(_time)).Raise();
+            if (limit is not null) victim = FindSpare(use);
+            if (limit is null || victim is not null) lease = Connect(use, evict);
+            else if (mayUseReserve && _reserve.HasRoom(use, out victim)) lease = ConnectInReserve(use, evict);
+            if (victim is not null) Disconnect(victim);
+        }
+
+        if (limit is not null) report?.Invoke(limit, address);
+        victim?.Evict!();
+        return lease is not null;
+    }
+
+    /// <inheritdoc cref="SourceLease.FreeConnections"/>
+    internal int CountFree(SourceUse use)
+    {
+        var isOverloaded = Overload.IsRaised;
+        var free = isOverloaded || _exceeded.IsRaised ? options.ConnectionsMax - Connections : options.ConnectionsMax;
+        return isOverloaded || use.Exceeded is { IsRaised: true } ? Math.Min(free, LimitOf(use) - use.Connections) : free;
+    }
+
+    /// <summary>Logs that a source has too many unanswered requests.</summary>
+    internal void ReportRequests(SourceUse use) => report?.Invoke(nameof(options.InFlightPerSourceMax), use.Source.Source);
+
+    /// <summary>Protects a connection from eviction, if it is within its caller's share.</summary>
+    internal void Keep(SourceLease lease, Payer caller)
+    {
+        lock (_sync)
+        {
+            if (lease.Places is null) return;
+            if (!caller.IsAdmin)
+            {
+                if (_kept.Count >= KeptMax(options)) return;
+                if (!_kept.TryTake(caller)) return;
+                lease.Holder = caller;
+            }
+
+            Unlist(lease);
+        }
+    }
+
+    /// <summary>Counts the end of a connection once. A source without connections is removed.</summary>
+    internal void Disconnect(SourceLease lease)
+    {
+        lock (_sync)
+        {
+            if (lease.HasEnded) return;
+            lease.HasEnded = true;
+            Unlist(lease);
+            if (lease.Holder is { } holder) _kept.Release(holder);
+            if (lease.IsInReserve)
+            {
+                _reserve.Remove(lease);
+            }
+            else
+            {
+                _connections--;
+                lease.Use.Connections--;
+            }
+
+            if (lease.Use is { Connections: 0, InReserve: 0 }) _connected.Remove(lease.Use.Source);
+        }
+    }
+
+    private int LimitOf(SourceUse use) => use.IsProxy ? int.MaxValue : options.ConnectionsPerSourceMax;
+
+    private string? FindReachedLimit(SourceUse use)
+    {
+        if (use.Connections >= LimitOf(use)) return nameof(options.ConnectionsPerSourceMax);
+        return _connections >= options.ConnectionsMax ? nameof(options.ConnectionsMax) : null;
+    }
+
+    // Returns the connection that makes room for a further one of the source; null for none.
+    private SourceLease? FindSpare(SourceUse use)
+    {
+        var spare = use.Connections >= LimitOf(use) ? use.Spare : _spare;
+        if (spare.First?.Value is not { } oldest) return null;
+        if (_time.GetElapsedTime(oldest.OpenedAt) >= options.StallTimeout) return oldest;
+        return oldest.Use.Connections > use.Connections + 1 ? oldest : null;
+    }
+
+    private SourceLease Connect(SourceUse use, Action? evict)
+    {
+        _connections++;
+        use.Connections++;
+        _connected[use.Source] = use;
+        var lease = new SourceLease(this, use, _time.GetTimestamp(), evict);
+        if (evict is not null) lease.Places = [_spare.AddLast(lease), use.Spare.AddLast(lease)];
+        return lease;
+    }
+
+    private SourceLease ConnectInReserve(SourceUse use, Action? evict)
+    {
+        _connected[use.Source] = use;
+        var lease = new SourceLease(this, use, _time.GetTimestamp(), evict) { IsInReserve = true };
+        _reserve.Add(lease);
+        return lease;
+    }
+
+    // The longest wait leaves a machine 8 of its 20 seconds for the handshake and the response. With many more handshakes than CPUs, they would occupy every
+    // thread of the pool, and leave no time for the requests that follow them.
+    private static Turnstile NewArrivals(TimeSpan inOrderMax) =>
+        new() { InOrderMax = inOrderMax, WaitMax = TimeSpan.FromSeconds(12), RunningMax = Environment.ProcessorCount };
+
+    private static int KeptMax(WireOptions options) => options.ConnectionsMax - (options.ConnectionsMax / 8);
+
+    private static void Unlist(SourceLease lease)
+    {
+        foreach (var place in lease.Places ?? []) place.List!.Remove(place);
+        lease.Places = null;
+    }
+}
