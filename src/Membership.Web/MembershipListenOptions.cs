@@ -1,5 +1,4 @@
 using Membership.Registry.Admission;
-using Membership.Registry.Wire;
 using Membership.Web.Http;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
@@ -26,22 +25,21 @@ public static class MembershipListenOptions
     /// <summary>Counts every connection to this port towards the given limits.</summary>
     internal static ListenOptions UseLimits(this ListenOptions listen, Lazy<SourceLimits> limits)
     {
-        listen.Use(next => async connection =>
+        var admission = new Lazy<ConnectionAdmission>(() => new(limits.Value, limits.Value.WebHandshakes));
+        listen.Use(next => connection =>
         {
-            var evict = () => connection.Abort(new(SourceLimits.Evicted));
-            if (!limits.Value.TryConnect(WireEndpoint.AddressOf(connection), out var lease, evict, mayUseReserve: true))
-            {
-                connection.Abort(new ConnectionAbortedException("There are too many connections."));
-                return;
-            }
-
-            using var counted = lease is null ? null : new ConnectionLease(limits.Value, lease);
-            connection.Features.Set(counted);
+            // A host may apply the limits both to the endpoint defaults and to this endpoint.
+            if (connection.Features.Get<ConnectionLease>() is not null) return next(connection);
             if (connection.Features.Get<IConnectionHeartbeatFeature>() is { } heartbeat)
                 connection.Features.Set<IConnectionHeartbeatFeature>(new StreamHeartbeat(heartbeat));
-            if (lease is { IsInReserve: false } && !await limits.Value.WaitForTurnAsync(connection, limits.Value.WebArrivals)) return;
-            await next(connection);
+            return admission.Value.AdmitAsync(connection, next, RejectAsync);
         });
         return listen;
+    }
+
+    private static Task RejectAsync(ConnectionContext connection)
+    {
+        connection.Abort(new(ConnectionAdmission.TooMany));
+        return Task.CompletedTask;
     }
 }

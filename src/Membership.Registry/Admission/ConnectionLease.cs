@@ -3,7 +3,7 @@ using Membership.Registry.Requests;
 
 namespace Membership.Registry.Admission;
 
-/// <summary>Counts one connection of a web server, first against its remote address, and then against the client for which a proxy uses it.</summary>
+/// <summary>Counts one connection, first against its remote address, and then against the client for which a proxy uses it.</summary>
 /// <remarks>Only a connection that carries one request at a time may be moved.</remarks>
 internal sealed class ConnectionLease(SourceLimits limits, SourceLease first) : IDisposable
 {

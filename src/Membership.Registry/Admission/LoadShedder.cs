@@ -36,7 +36,7 @@ internal sealed class LoadShedder(int permits, TimeSpan retryMax, TimeProvider t
 
     private readonly ConcurrencyLimiter _limiter = new(new() { PermitLimit = permits, QueueLimit = int.MaxValue });
     private readonly RetrySchedule _retries = new(retryMax - RetryMin, time);
-    private readonly Turnstile _starts = new();
+    private readonly ResumeQueue _starts = new();
     private readonly Lock _sync = new();
     private int _queued;
 

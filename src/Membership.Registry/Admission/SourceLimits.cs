@@ -3,7 +3,6 @@ using Membership.Registry.Requests;
 using Membership.Registry.Wire;
 using Membership.Replication.Overload;
 using Membership.Replication.Telemetry;
-using Microsoft.AspNetCore.Connections;
 
 namespace Membership.Registry.Admission;
 
@@ -14,14 +13,6 @@ namespace Membership.Registry.Admission;
 /// <remarks>Thread-safe. Sources without connections are removed. A request without an address has no limit.</remarks>
 internal sealed class SourceLimits(WireOptions options, TimeProvider? time = null, LimitReached? report = null)
 {
-    // A client may close its side right after its request, and still read the response.
-    private static readonly TimeSpan PromptTurn = TimeSpan.FromSeconds(1);
-
-    /// <summary>The reason for aborting a connection that had to make room.</summary>
-    public const string Evicted = "The place of the connection is needed. It has shown no credential, or is beyond its caller's share.";
-
-    public const string WaitedTooLong = "The connection has waited too long for its turn.";
-
     private readonly Lock _sync = new();
     private readonly TimeProvider _time = time ?? TimeProvider.System;
     private readonly Dictionary<Payer, SourceUse> _connected = [];
@@ -43,31 +34,13 @@ internal sealed class SourceLimits(WireOptions options, TimeProvider? time = nul
 
     /// <summary>A counted connection to a web server waits here before its TLS handshake and first request.</summary>
     /// <remarks>A machine waits 20 seconds, and HTTP clients commonly allow 10 for a handshake.</remarks>
-    public Turnstile WebArrivals { get; } = NewArrivals(inOrderMax: TimeSpan.FromSeconds(9));
+    public HandshakeQueue WebHandshakes { get; } = new(inOrderMax: TimeSpan.FromSeconds(9));
 
     /// <summary>The same for the TCP port, whose clients by default give up a handshake after 2 seconds.</summary>
-    public Turnstile TcpArrivals { get; } = NewArrivals(inOrderMax: TimeSpan.FromSeconds(1));
+    public HandshakeQueue TcpHandshakes { get; } = new(inOrderMax: TimeSpan.FromSeconds(1));
 
     /// <summary>The time for which the oldest new connection has waited; zero for none.</summary>
-    public TimeSpan Backlog => TimeSpan.FromTicks(Math.Max(WebArrivals.LongestWait.Ticks, TcpArrivals.LongestWait.Ticks));
-
-    /// <summary>Waits for a new connection's turn. Returns false, and closes it, if its handshake would be wasted because the client has given up.</summary>
-    public async ValueTask<bool> WaitForTurnAsync(ConnectionContext connection, Turnstile arrivals)
-    {
-        var arrivedAt = arrivals.Time.GetTimestamp();
-        await arrivals;
-        var waited = arrivals.Time.GetElapsedTime(arrivedAt);
-        if (waited >= PromptTurn) Overload.Raise();
-        var hasLeft = connection.ConnectionClosed.IsCancellationRequested && waited >= PromptTurn;
-        if (waited >= arrivals.WaitMax || hasLeft)
-        {
-            connection.Abort(new(WaitedTooLong));
-            return false;
-        }
-
-        connection.Transport = new ArrivingPipe(connection.Transport, arrivals);
-        return true;
-    }
+    public TimeSpan Backlog => TimeSpan.FromTicks(Math.Max(WebHandshakes.LongestWait.Ticks, TcpHandshakes.LongestWait.Ticks));
 
     /// <summary>The number of connections, without those in the reserve.</summary>
     public int Connections => Volatile.Read(ref _connections);
@@ -189,11 +162,6 @@ internal sealed class SourceLimits(WireOptions options, TimeProvider? time = nul
         _reserve.Add(lease);
         return lease;
     }
-
-    // The longest wait leaves a machine 8 of its 20 seconds for the handshake and the response. With many more handshakes than CPUs, they would occupy every
-    // thread of the pool, and leave no time for the requests that follow them.
-    private static Turnstile NewArrivals(TimeSpan inOrderMax) =>
-        new() { InOrderMax = inOrderMax, WaitMax = TimeSpan.FromSeconds(12), RunningMax = Environment.ProcessorCount };
 
     private static int KeptMax(WireOptions options) => options.ConnectionsMax - (options.ConnectionsMax / 8);
 

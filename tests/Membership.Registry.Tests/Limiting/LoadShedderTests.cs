@@ -74,7 +74,7 @@ public sealed class LoadShedderTests
     public async Task An_enrolment_holds_its_permit_while_the_backlog_of_connections_drains(bool isWeb, int backlogMs, int heldMs)
     {
         var limits = NewLimits(total: 10, perSource: 10);
-        var arrivals = isWeb ? limits.WebArrivals : limits.TcpArrivals;
+        var arrivals = isWeb ? limits.WebHandshakes : limits.TcpHandshakes;
         (arrivals.Time, arrivals.Schedule) = (_time, _ => { });
         arrivals.OnCompleted(() => { });
         _time.Advance(TimeSpan.FromMilliseconds(backlogMs));

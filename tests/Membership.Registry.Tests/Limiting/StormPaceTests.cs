@@ -12,11 +12,11 @@ public sealed class StormPaceTests
     public async Task Begun_handshakes_take_one_place_in_the_pool_and_finish_before_new_ones_begin()
     {
         var (pool, order) = (new Queue<IThreadPoolWorkItem>(), new List<string>());
-        var turnstile = new Turnstile { Schedule = pool.Enqueue };
+        var queue = new HandshakeQueue(inOrderMax: TimeSpan.MaxValue) { Schedule = pool.Enqueue };
         Pipe[] sockets = [.. Enumerable.Range(0, 100).Select(_ => new Pipe(new(readerScheduler: PipeScheduler.Inline, useSynchronizationContext: false)))];
         foreach (var socket in sockets) await socket.Writer.WriteAsync("hello"u8.ToArray());
-        Task[] handshakes = [.. sockets.Select(socket => ShakeHandsAsync(new(new Transport(socket.Reader, socket.Writer), turnstile)))];
-        turnstile.OnCompleted(() => order.Add("new"));
+        Task[] handshakes = [.. sockets.Select(socket => ShakeHandsAsync(new(new Transport(socket.Reader, socket.Writer), queue)))];
+        queue.OnCompleted(() => order.Add("new"));
 
         // Without the test's synchronization context, each step runs within the write or turn that causes it.
         await Task.Run(async () =>
@@ -29,7 +29,7 @@ public sealed class StormPaceTests
         await Task.WhenAll(handshakes);
         Assert.Equal([.. sockets.Select(_ => "finished"), "new"], order);
 
-        async Task ShakeHandsAsync(ArrivingPipe pipe)
+        async Task ShakeHandsAsync(HandshakePipe pipe)
         {
             pipe.AdvanceTo((await pipe.ReadAsync().ConfigureAwait(false)).Buffer.End);
             await pipe.ReadAsync().ConfigureAwait(false);

@@ -5,7 +5,7 @@ namespace Membership.Registry.Admission;
 
 /// <summary>The transport of a new connection. Each step of its handshake and first request waits for a turn, ahead of newer connections.</summary>
 /// <remarks>Pacing only the first step is not enough. The later ones cost most, and thousands of them would enter the thread pool together.</remarks>
-internal sealed class ArrivingPipe(IDuplexPipe transport, Turnstile arrivals) : PipeReader, IDuplexPipe
+internal sealed class HandshakePipe(IDuplexPipe transport, HandshakeQueue handshakes) : PipeReader, IDuplexPipe
 {
     // Two steps of a TLS handshake, the settings of HTTP/2 and their acknowledgement, and the request.
     private const int StepsMax = 5;
@@ -26,7 +26,7 @@ internal sealed class ArrivingPipe(IDuplexPipe transport, Turnstile arrivals) : 
     {
         var reading = _input.ReadAsync(cancellationToken);
         if (!_hasBegun) return BeginAsync(reading);
-        return reading.IsCompleted || _steps == StepsMax ? reading : TakeTurnAsync(reading);
+        return reading.IsCompleted || _steps == StepsMax ? reading : QueueStepAsync(reading);
     }
 
     public override bool TryRead(out ReadResult result) => _input.TryRead(out result);
@@ -48,23 +48,23 @@ internal sealed class ArrivingPipe(IDuplexPipe transport, Turnstile arrivals) : 
         if (isLate) await QueueAgainAsync().ConfigureAwait(false);
 
         // Without TLS, the request follows at once, and the host's code may block.
-        if (read.Buffer.FirstSpan is not [TlsHandshake, ..]) await arrivals.Ahead;
+        if (read.Buffer.FirstSpan is not [TlsHandshake, ..]) await handshakes.Ahead;
         return read;
     }
 
-    private async ValueTask<ReadResult> TakeTurnAsync(ValueTask<ReadResult> reading)
+    private async ValueTask<ReadResult> QueueStepAsync(ValueTask<ReadResult> reading)
     {
         _steps++;
         var read = await reading.ConfigureAwait(false);
-        if (!read.Buffer.IsEmpty) await arrivals.Ahead;
+        if (!read.Buffer.IsEmpty) await handshakes.Ahead;
         return read;
     }
 
     // The connection had sent nothing at its first turn, which therefore cost nothing.
     private async ValueTask QueueAgainAsync()
     {
-        var queuedAt = arrivals.Time.GetTimestamp();
-        await arrivals;
-        if (arrivals.Time.GetElapsedTime(queuedAt) >= SecondWaitMax) throw new ConnectionAbortedException(SourceLimits.WaitedTooLong);
+        var queuedAt = handshakes.Time.GetTimestamp();
+        await handshakes;
+        if (handshakes.Time.GetElapsedTime(queuedAt) >= SecondWaitMax) throw new ConnectionAbortedException(ConnectionAdmission.WaitedTooLong);
     }
 }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.IO.Pipelines;
 using System.Net;
+using System.Runtime.CompilerServices;
 using Membership.Client;
 using Membership.Registry.Admission;
 using Membership.Registry.Tests.Handlers;
@@ -10,7 +11,7 @@ namespace Membership.Registry.Tests.Limiting;
 
 /// <summary>New connections begin one at a time, so that a crowd of them never fills the queue of the thread pool.</summary>
 [Collection(SharedReplicaCollection.Name)]
-public sealed class TurnstileTests(SharedReplica shared)
+public sealed class HandshakeQueueTests(SharedReplica shared)
 {
     private static readonly TimeSpan LongWait = TimeSpan.FromSeconds(1.1);
 
@@ -19,13 +20,15 @@ public sealed class TurnstileTests(SharedReplica shared)
 
     public static TheoryData<string> Entrances => LimitTableTests.Entrances;
 
-    [Fact]
-    public void A_crowd_has_one_place_in_the_queue_of_the_pool_and_passes_in_order()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_crowd_has_one_place_in_the_queue_of_the_pool_and_passes_in_order(bool areHandshakes)
     {
         const int Crowd = 5_000;
-        var turnstile = new Turnstile { Schedule = _pool.Enqueue };
+        INotifyCompletion queue = areHandshakes ? Control(NewLimits(), Entrance.Api) : new ResumeQueue { Schedule = _pool.Enqueue };
         var passed = new List<int>();
-        foreach (var number in Enumerable.Range(0, Crowd)) turnstile.OnCompleted(() => passed.Add(number));
+        foreach (var number in Enumerable.Range(0, Crowd)) queue.OnCompleted(() => passed.Add(number));
 
         for (var turn = 0; turn < Crowd; turn++)
         {
@@ -44,7 +47,7 @@ public sealed class TurnstileTests(SharedReplica shared)
     [InlineData(8)]
     public void A_backlog_of_a_few_seconds_delays_callers_but_none_gives_up(double seconds)
     {
-        var (turnstile, turn) = (Control(NewLimits(), Entrance.Api), TimeSpan.FromMilliseconds(50));
+        var (queue, turn) = (Control(NewLimits(), Entrance.Api), TimeSpan.FromMilliseconds(50));
         var (backlog, waits) = (TimeSpan.FromSeconds(seconds), new List<TimeSpan>());
         for (var caller = 0; caller < backlog / turn; caller++) Arrive();
         for (var i = 0; i < 1_000; i++)
@@ -59,7 +62,7 @@ public sealed class TurnstileTests(SharedReplica shared)
         void Arrive()
         {
             var arrivedAt = _time.GetTimestamp();
-            turnstile.OnCompleted(() => waits.Add(_time.GetElapsedTime(arrivedAt)));
+            queue.OnCompleted(() => waits.Add(_time.GetElapsedTime(arrivedAt)));
         }
     }
 
@@ -69,38 +72,38 @@ public sealed class TurnstileTests(SharedReplica shared)
     [InlineData(Entrance.Api)]
     public void Under_lasting_overload_callers_either_start_within_half_of_their_timeout_or_give_up(string name)
     {
-        var (turnstile, turn) = (Control(NewLimits(), name), TimeSpan.FromMilliseconds(50));
+        var (queue, turn) = (Control(NewLimits(), name), TimeSpan.FromMilliseconds(50));
         var timeout = name == Entrance.Tcp ? new MembershipClientOptions { Cluster = "any", Replicas = [] }.ConnectLimit : HostRoutes.ResponseMax;
         var waits = new List<TimeSpan>();
         for (var i = 0; i < 1_000; i++)
         {
             var arrivedAt = _time.GetTimestamp();
-            for (var caller = 0; caller < 2; caller++) turnstile.OnCompleted(() => waits.Add(_time.GetElapsedTime(arrivedAt)));
+            for (var caller = 0; caller < 2; caller++) queue.OnCompleted(() => waits.Add(_time.GetElapsedTime(arrivedAt)));
             _time.Advance(turn);
 
             // Giving up takes no time.
             do RunTurn();
-            while (waits[^1] >= turnstile.WaitMax);
+            while (waits[^1] >= queue.WaitMax);
         }
 
         Assert.Equal(1_000, waits.Count(wait => wait <= timeout / 2));
-        Assert.InRange(waits.Max(), turnstile.WaitMax, turnstile.WaitMax + turn);
+        Assert.InRange(waits.Max(), queue.WaitMax, queue.WaitMax + turn);
     }
 
     [Fact]
     public void No_more_handshakes_run_than_the_limit_but_later_steps_pass()
     {
-        var turnstile = new Turnstile { Schedule = _pool.Enqueue, Time = _time, RunningMax = 1 };
+        var queue = new HandshakeQueue(inOrderMax: TimeSpan.MaxValue) { Schedule = _pool.Enqueue, Time = _time, RunningMax = 1 };
         var steps = new List<string>();
-        turnstile.OnCompleted(() =>
+        queue.OnCompleted(() =>
         {
             Assert.Empty(_pool);
-            turnstile.Ahead.OnCompleted(() => steps.Add("a later step"));
+            queue.Ahead.OnCompleted(() => steps.Add("a later step"));
             RunTurn();
             Assert.Empty(_pool);
             steps.Add("the first");
         });
-        turnstile.OnCompleted(() => steps.Add("the second"));
+        queue.OnCompleted(() => steps.Add("the second"));
 
         RunTurn();
         RunTurn();
@@ -112,10 +115,10 @@ public sealed class TurnstileTests(SharedReplica shared)
     public async Task Handshakes_that_block_give_up_their_places()
     {
         const int Blocked = 3;
-        var turnstile = new Turnstile { Time = _time, RunningMax = 1 };
+        var queue = new HandshakeQueue(inOrderMax: TimeSpan.MaxValue) { Time = _time, RunningMax = 1 };
         var release = new TaskCompletionSource();
         var starts = new ConcurrentQueue<DateTimeOffset>();
-        for (var caller = 0; caller < Blocked; caller++) turnstile.OnCompleted(Block);
+        for (var caller = 0; caller < Blocked; caller++) queue.OnCompleted(Block);
 
         await _time.RunUntilAsync(() => starts.Count == Blocked, TimeSpan.FromMilliseconds(50), "each handshake to begin");
         release.SetResult();
@@ -134,9 +137,9 @@ public sealed class TurnstileTests(SharedReplica shared)
     [InlineData(false)]
     public void A_caller_passes_while_the_one_before_it_still_runs(bool arrivesEarly)
     {
-        var turnstile = new Turnstile { Schedule = _pool.Enqueue };
+        var queue = new HandshakeQueue(inOrderMax: TimeSpan.MaxValue) { Schedule = _pool.Enqueue, RunningMax = 2 };
         var steps = new List<string>();
-        turnstile.OnCompleted(() =>
+        queue.OnCompleted(() =>
         {
             if (!arrivesEarly) Arrive();
             RunTurn();
@@ -148,7 +151,7 @@ public sealed class TurnstileTests(SharedReplica shared)
 
         Assert.Equal(["the second has passed", "the first has ended"], steps);
 
-        void Arrive() => turnstile.OnCompleted(() => steps.Add("the second has passed"));
+        void Arrive() => queue.OnCompleted(() => steps.Add("the second has passed"));
     }
 
     [Theory]
@@ -213,12 +216,12 @@ public sealed class TurnstileTests(SharedReplica shared)
     public async Task After_a_long_wait_only_a_client_that_is_still_there_gets_its_turn()
     {
         var sources = NewLimits();
-        var arrivals = Control(sources, Entrance.Api);
+        var admission = new ConnectionAdmission(sources, Control(sources, Entrance.Api));
 
         // Abort uses these contexts later, in the pool, so they are not disposed.
         DefaultConnectionContext gone = new() { ConnectionClosed = new(canceled: true) }, patient = new();
         patient.Transport = new ClosedTransport();
-        Task<bool>[] turns = [sources.WaitForTurnAsync(gone, arrivals).AsTask(), sources.WaitForTurnAsync(patient, arrivals).AsTask()];
+        Task<bool>[] turns = [admission.WaitToStartAsync(gone).AsTask(), admission.WaitToStartAsync(patient).AsTask()];
         _time.Advance(LongWait);
 
         RunTurn();
@@ -229,11 +232,11 @@ public sealed class TurnstileTests(SharedReplica shared)
         Assert.True(sources.Overload.IsRaised);
     }
 
-    private static Turnstile ArrivalsOf(SourceLimits sources, string entrance) => entrance == Entrance.Tcp ? sources.TcpArrivals : sources.WebArrivals;
+    private static HandshakeQueue ArrivalsOf(SourceLimits sources, string entrance) => entrance == Entrance.Tcp ? sources.TcpHandshakes : sources.WebHandshakes;
 
     private SourceLimits NewLimits() => new(new() { EndPoint = new(IPAddress.Loopback, 0) }) { Overload = new(_time) };
 
-    private Turnstile Control(SourceLimits sources, string entrance)
+    private HandshakeQueue Control(SourceLimits sources, string entrance)
     {
         var arrivals = ArrivalsOf(sources, entrance);
         (arrivals.Schedule, arrivals.Time) = (_pool.Enqueue, _time);

@@ -3,11 +3,15 @@ using System.Runtime.CompilerServices;
 namespace Membership.Registry.Admission;
 
 /// <summary>
-/// Callers that await this object enter the queue of the thread pool one at a time. Thousands of new connections would otherwise all be in that queue. A
-/// leader's heartbeats would wait behind them, and the followers would elect another leader.
+/// New connections await this object, and so enter the thread pool's queue one at a time. Otherwise a leader's heartbeats would wait behind thousands of
+/// handshakes, and the followers would elect another leader.
 /// </summary>
-/// <remarks>A turn lasts until the caller's next wait. Thread-safe.</remarks>
-internal sealed class Turnstile : INotifyCompletion, IThreadPoolWorkItem
+/// <param name="inOrderMax">
+/// Once the oldest connection has waited this long, the newest goes first. It must be well below the clients' timeout. If a longer queue stayed in order, each
+/// handshake would start when its client has no time left to finish. A shorter one stays in order, because all of its clients can still be served.
+/// </param>
+/// <remarks>A connection counts as running until its next wait. Thread-safe.</remarks>
+internal sealed class HandshakeQueue(TimeSpan inOrderMax) : INotifyCompletion, IThreadPoolWorkItem
 {
     // A handshake takes milliseconds of CPU time. One that lasts this long is waiting for something, such as the host's certificate selector.
     private static readonly TimeSpan CountedMax = TimeSpan.FromMilliseconds(250);
@@ -19,25 +23,21 @@ internal sealed class Turnstile : INotifyCompletion, IThreadPoolWorkItem
     private bool _isScheduled;
     private bool _looksAgain;
 
-    /// <summary>The wait after which a caller only takes its turn to give up; zero if callers never do.</summary>
-    public TimeSpan WaitMax { get; set; }
+    /// <summary>The wait after which a connection is resumed only to be closed. It leaves a machine 8 of its 20 s for the handshake and the response.</summary>
+    public TimeSpan WaitMax { get; set; } = TimeSpan.FromSeconds(12);
 
-    /// <summary>The wait of the oldest caller after which the newest goes first, if callers can give up. It must be well below the clients' timeout.</summary>
+    /// <summary>The number of handshakes that may begin side by side. Steps that await <see cref="Ahead"/> don't count, so they may block.</summary>
     /// <remarks>
-    /// In a longer queue, each caller would start when its client has no time left to finish. A shorter one stays in order, because passing its oldest callers
-    /// would make them give up although all could have been served.
+    /// With many more handshakes than CPUs, they would occupy every thread of the pool, and leave no time for the requests that follow them. One that blocks
+    /// holds its place for at most half a second.
     /// </remarks>
-    public TimeSpan InOrderMax { get; init; }
-
-    /// <summary>The number of turns that may run side by side. Those of <see cref="Ahead"/> don't count, so they may block their threads.</summary>
-    /// <remarks>Any other turn that blocks holds its place for at most half a second.</remarks>
-    public int RunningMax { get; init; } = int.MaxValue;
+    public int RunningMax { get; init; } = Environment.ProcessorCount;
 
     /// <summary>Measures the waits. Clients wait in real time, so only tests replace it.</summary>
     public TimeProvider Time { get; set; } = TimeProvider.System;
 
-    /// <summary>Puts a turn at the end of the pool's queue. Tests replace it.</summary>
-    public Action<IThreadPoolWorkItem> Schedule { get; set; } = static turn => ThreadPool.UnsafeQueueUserWorkItem(turn, preferLocal: false);
+    /// <summary>Adds an item to the end of the pool's queue. Tests replace it.</summary>
+    public Action<IThreadPoolWorkItem> Schedule { get; set; } = static item => ThreadPool.UnsafeQueueUserWorkItem(item, preferLocal: false);
 
     /// <summary>The time for which the oldest caller has waited, apart from those of <see cref="Ahead"/>; zero for none.</summary>
     public TimeSpan LongestWait
@@ -48,12 +48,12 @@ internal sealed class Turnstile : INotifyCompletion, IThreadPoolWorkItem
         }
     }
 
-    /// <summary>Callers that await this pass those that await the turnstile itself.</summary>
+    /// <summary>The later steps of a handshake await this, and so go before all new connections.</summary>
     public Shortcut Ahead => new(this);
 
     public bool IsCompleted => false;
 
-    public Turnstile GetAwaiter() => this;
+    public HandshakeQueue GetAwaiter() => this;
 
     public void GetResult()
     {
@@ -85,7 +85,7 @@ internal sealed class Turnstile : INotifyCompletion, IThreadPoolWorkItem
     private LinkedListNode<(Action Resume, long QueuedAt)> ChooseWaiting()
     {
         var longest = LongestWait;
-        return longest >= InOrderMax && longest < WaitMax ? _waiting.Last! : _waiting.First!;
+        return longest >= inOrderMax && longest < WaitMax ? _waiting.Last! : _waiting.First!;
     }
 
     private void Add(LinkedList<(Action, long)> queue, Action continuation)
@@ -128,7 +128,7 @@ internal sealed class Turnstile : INotifyCompletion, IThreadPoolWorkItem
         ScheduleNext();
     }
 
-    internal readonly struct Shortcut(Turnstile turnstile) : INotifyCompletion
+    internal readonly struct Shortcut(HandshakeQueue queue) : INotifyCompletion
     {
         public bool IsCompleted => false;
 
@@ -138,6 +138,6 @@ internal sealed class Turnstile : INotifyCompletion, IThreadPoolWorkItem
         {
         }
 
-        public void OnCompleted(Action continuation) => turnstile.Add(turnstile._ahead, continuation);
+        public void OnCompleted(Action continuation) => queue.Add(queue._ahead, continuation);
     }
 }
