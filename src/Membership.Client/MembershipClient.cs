@@ -237,7 +237,7 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
         try
         {
             var request = Prepare(change, stamp);
-            if (timeout.Restarts && stamp.Turn is { Earlier: { IsCompleted: false } earlier })
+            if (timeout.Restarts && stamp.Slot is { Earlier: { IsCompleted: false } earlier })
             {
                 hasWaited = true;
                 await (timeout with { Limit = LimitOf(request.TransferTime) }).WaitAsync(earlier, stamp.Progress, cancel).ConfigureAwait(false);
@@ -263,7 +263,7 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
         finally
         {
             _session.End(stamp, isUnknown);
-            stamp.Turn?.Pass();
+            stamp.Slot?.Pass();
         }
     }
 

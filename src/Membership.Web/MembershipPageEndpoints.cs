@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Membership.Replication;
 using Membership.Web;
-using Membership.Web.Page;
+using Membership.Web.Dashboard;
 using Membership.Web.Http;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -33,7 +33,7 @@ public static class MembershipPageEndpoints
         if (!Enum.IsDefined(readers)) throw new ArgumentOutOfRangeException(nameof(readers), readers, null);
         RequiredServices.Require<MembershipReplica>(endpoints, "AddMembershipReplica");
         var group = endpoints.MapGroup(path);
-        new OperatorsPage(endpoints.ServiceProvider, readers).Map(group);
+        new DashboardRoutes(endpoints.ServiceProvider, readers).Map(group);
         return group;
     }
 }

@@ -177,7 +177,7 @@ internal sealed class ReplicaConnection : IThreadPoolWorkItem, IDisposable
         if (isFirst && isOneOfSeveral) ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
         else if (isFirst) _ = WriteAsync(request.Frame);
         deadline.WaitFor(pending);
-        request.Turn?.Pass();
+        request.Slot?.Pass();
         return pending.Task;
     }
 

@@ -18,29 +18,29 @@ internal sealed class RequestSender(ReplicaSelector replicas, MembershipClientOp
 
     /// <summary>Sends a mutation. All attempts have the same bytes.</summary>
     public Task<SendResult> SendAsync(SealedRequest mutation, Attempts attempts, TimeSpan limit, CancellationToken cancel) =>
-        SendAsync(_ => mutation, mutation.Turn, attempts, limit, isAboutReplica: false, cancel);
+        SendAsync(_ => mutation, mutation.Slot, attempts, limit, isAboutReplica: false, cancel);
 
     /// <summary>Sends a query. Each attempt has its own bytes.</summary>
     public Task<SendResult> AskAsync(Func<ReplicaLink, SealedRequest> next, TimeSpan limit, CancellationToken cancel, bool isAboutReplica = false) =>
-        SendAsync(next, turn: null, Attempts.OfQuery, limit, isAboutReplica, cancel);
+        SendAsync(next, slot: null, Attempts.OfQuery, limit, isAboutReplica, cancel);
 
     /// <param name="next">Returns the request for the next attempt, which uses the given link.</param>
-    /// <param name="turn">The place of a mutation among those of its client; null for a request that needs no order.</param>
+    /// <param name="slot">The place of a mutation among those of its client; null for a request that needs no order.</param>
     /// <param name="attempts">The attempts of earlier calls.</param>
     /// <param name="limit">The time for all attempts together.</param>
     /// <param name="isAboutReplica">Whether the answer is about the replica that sends it.</param>
     /// <param name="cancel">Ends the wait with an <see cref="OperationCanceledException"/>.</param>
     private Task<SendResult> SendAsync(
-        Func<ReplicaLink, SealedRequest> next, SendTurn? turn, Attempts attempts, TimeSpan limit, bool isAboutReplica, CancellationToken cancel) =>
+        Func<ReplicaLink, SealedRequest> next, SendSlot? slot, Attempts attempts, TimeSpan limit, bool isAboutReplica, CancellationToken cancel) =>
         TraceSpan.HasListeners
-            ? TraceAsync(next, turn, attempts, limit, isAboutReplica, cancel)
-            : RepeatAsync(next, turn, attempts, limit, isAboutReplica, cancel);
+            ? TraceAsync(next, slot, attempts, limit, isAboutReplica, cancel)
+            : RepeatAsync(next, slot, attempts, limit, isAboutReplica, cancel);
 
     private async Task<SendResult> TraceAsync(
-        Func<ReplicaLink, SealedRequest> next, SendTurn? turn, Attempts attempts, TimeSpan limit, bool isAboutReplica, CancellationToken cancel)
+        Func<ReplicaLink, SealedRequest> next, SendSlot? slot, Attempts attempts, TimeSpan limit, bool isAboutReplica, CancellationToken cancel)
     {
         using var span = TraceSpan.Start("membership.client", ActivityKind.Client);
-        var result = await RepeatAsync(Traced, turn, attempts, limit, isAboutReplica, cancel).ConfigureAwait(false);
+        var result = await RepeatAsync(Traced, slot, attempts, limit, isAboutReplica, cancel).ConfigureAwait(false);
         span.With("membership.code", result.Rejection?.CodeName ?? (result.Answer is null ? Code.OutcomeUnknown : Code.Ok).ToName());
         return result;
 
@@ -53,7 +53,7 @@ internal sealed class RequestSender(ReplicaSelector replicas, MembershipClientOp
     }
 
     private async Task<SendResult> RepeatAsync(
-        Func<ReplicaLink, SealedRequest> next, SendTurn? turn, Attempts attempts, TimeSpan limit, bool isAboutReplica, CancellationToken cancel)
+        Func<ReplicaLink, SealedRequest> next, SendSlot? slot, Attempts attempts, TimeSpan limit, bool isAboutReplica, CancellationToken cancel)
     {
         using var deadline = RequestDeadline.Start(limit, _deadlines, cancel);
         Rejection? reason = null;
@@ -63,7 +63,7 @@ internal sealed class RequestSender(ReplicaSelector replicas, MembershipClientOp
         {
             if (count > 1) Interlocked.Increment(ref _retryCount);
             var resuming = ConfigureAwaitOptions.None;
-            if (turn is { Earlier: { IsCompleted: false } earlier })
+            if (slot is { Earlier: { IsCompleted: false } earlier })
             {
                 // The earlier mutation resumes this one before it awaits its own answer. A caller that went on to block that thread would hold it back.
                 resuming = ConfigureAwaitOptions.ForceYielding;

@@ -23,7 +23,7 @@ internal sealed class ClientSession(ulong client, int outcomesKept, bool keepsOr
     private readonly WriteProgress? _sharedProgress = keepsOrder ? new() : null;
     private ulong _last;
     private ulong _releasedUpTo;
-    private SendTurn? _lastTurn;
+    private SendSlot? _lastSlot;
     private long _resentCount;
 
     /// <summary>The number of requests that were resent to settle more outcomes.</summary>
@@ -36,16 +36,16 @@ internal sealed class ClientSession(ulong client, int outcomesKept, bool keepsOr
     {
         TaskCompletionSource<RequestStamp> waiter;
         CallerWindow window;
-        SendTurn? turn = null;
+        SendSlot? slot = null;
         lock (_gate)
         {
-            if (keepsOrder) turn = _lastTurn = new(_lastTurn?.Passed ?? Task.CompletedTask);
+            if (keepsOrder) slot = _lastSlot = new(_lastSlot?.Passed ?? Task.CompletedTask);
             window = WindowOf(caller);
-            if (window.Admits(_last + 1)) return new(Begin(caller, window) with { Turn = turn });
+            if (window.Admits(_last + 1)) return new(Begin(caller, window) with { Slot = slot });
             (window.Waiting ??= []).Enqueue(waiter = new(TaskCreationOptions.RunContinuationsAsynchronously));
         }
 
-        return WaitAsync(caller, waiter, turn, window.Progress, timeout, cancel);
+        return WaitAsync(caller, waiter, slot, window.Progress, timeout, cancel);
     }
 
     /// <summary>Marks an old request as open again before it is repeated.</summary>
@@ -88,26 +88,26 @@ internal sealed class ClientSession(ulong client, int outcomesKept, bool keepsOr
     {
         lock (_gate)
         {
-            if (request.Turn != _lastTurn) return null;
-            if (_lastTurn is not null) _lastTurn = new(_lastTurn.Passed);
+            if (request.Slot != _lastSlot) return null;
+            if (_lastSlot is not null) _lastSlot = new(_lastSlot.Passed);
             Interlocked.Increment(ref _resentCount);
-            return ReleaseOutcomes(request) with { Turn = _lastTurn };
+            return ReleaseOutcomes(request) with { Slot = _lastSlot };
         }
     }
 
     private async ValueTask<RequestStamp> WaitAsync(
-        CallerKey caller, TaskCompletionSource<RequestStamp> waiter, SendTurn? turn, WriteProgress progress, QueueTimeout timeout, CancellationToken cancel)
+        CallerKey caller, TaskCompletionSource<RequestStamp> waiter, SendSlot? slot, WriteProgress progress, QueueTimeout timeout, CancellationToken cancel)
     {
         await timeout.WaitAsync(waiter.Task, progress, cancel).ConfigureAwait(false);
         lock (_gate) waiter.TrySetCanceled(cancel);
-        if (waiter.Task.IsCompletedSuccessfully) return waiter.Task.Result with { Turn = turn };
+        if (waiter.Task.IsCompletedSuccessfully) return waiter.Task.Result with { Slot = slot };
         if (cancel.IsCancellationRequested)
         {
-            turn?.Pass();
+            slot?.Pass();
             throw new TaskCanceledException(waiter.Task);
         }
 
-        lock (_gate) return Begin(caller, WindowOf(caller)) with { Turn = turn, HasTimedOut = true };
+        lock (_gate) return Begin(caller, WindowOf(caller)) with { Slot = slot, HasTimedOut = true };
     }
 
     private CallerWindow WindowOf(CallerKey caller) => CollectionsMarshal.GetValueRefOrAddDefault(_windows, caller, out _) ??= new(_sharedProgress ?? new());
@@ -144,7 +144,7 @@ internal readonly record struct RequestStamp(RequestId Id, ulong? Settled)
     public bool HasTimedOut { get; init; }
 
     /// <summary>The place of the mutation among those of its client; null when they may take effect in any order.</summary>
-    public SendTurn? Turn { get; init; }
+    public SendSlot? Slot { get; init; }
 
     /// <summary>True when a mutation with a token must not contain its time of issue.</summary>
     public bool OmitsTime { get; init; }

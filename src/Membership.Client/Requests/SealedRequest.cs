@@ -13,24 +13,24 @@ internal sealed class SealedRequest : PreparedRequest
     private bool _isTraced;
 
     /// <param name="command">The command.</param>
-    /// <param name="stamp">The id and the turn of a mutation; null for a query.</param>
+    /// <param name="stamp">The id and the slot of a mutation; null for a query.</param>
     /// <param name="content">The JSON of the request.</param>
     /// <exception cref="ArgumentException">The content is too long for a frame.</exception>
     public SealedRequest(CommandDefinition command, RequestStamp? stamp, ReadOnlySpan<byte> content)
     {
         Command = command;
         Id = stamp?.Id;
-        Turn = stamp?.Turn;
+        Slot = stamp?.Slot;
         Call = (ulong)Interlocked.Increment(ref _lastCall);
 
         // A watch has its own connection, so its answers need no number. Without one, the replica can send the same bytes to all watchers of the same events.
-        Frame = command.Order == CommandOrder.Waiting ? Protocol.Frames.Frame.Of(content, []) : FrameOf(content, Call, isInAnyOrder: stamp is { Turn: null });
+        Frame = command.Order == CommandOrder.Waiting ? Protocol.Frames.Frame.Of(content, []) : FrameOf(content, Call, isInAnyOrder: stamp is { Slot: null });
     }
 
     public CommandDefinition Command { get; }
 
     /// <summary>The place of a mutation among those of its client; null for a request that needs no order.</summary>
-    public SendTurn? Turn { get; }
+    public SendSlot? Slot { get; }
 
     /// <summary>The number of the request, which the answer repeats. So the replica can answer the requests of a connection in any order.</summary>
     public ulong Call { get; }

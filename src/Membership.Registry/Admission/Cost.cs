@@ -25,7 +25,7 @@ internal readonly record struct Cost
     public bool Works { get; init; }
 
     /// <summary>True when the caller's earlier transactions must have ended. A rejected one could otherwise repeat its work before it is charged.</summary>
-    public bool TakesTurn { get; init; }
+    public bool IsTransaction { get; init; }
 
     /// <summary>The cost of a signed request at a route of the host.</summary>
     public static Cost OfRoute => new() { Changes = 1 };
@@ -39,9 +39,9 @@ internal readonly record struct Cost
         (ActorKind.Node, RenewNode { IsAnnotated: false }) => new() { Changes = 1, Renews = true },
         (ActorKind.Node, var mutation) => new()
         {
-            Changes = Math.Max(1, command.Steps.Count), Guesses = command.ShowsJoinToken, Works = !isLegacy, TakesTurn = mutation is RunTransaction,
+            Changes = Math.Max(1, command.Steps.Count), Guesses = command.ShowsJoinToken, Works = !isLegacy, IsTransaction = mutation is RunTransaction,
         },
-        (ActorKind.NetworkAdmin, var mutation) => new() { Works = true, TakesTurn = mutation is RunTransaction },
+        (ActorKind.NetworkAdmin, var mutation) => new() { Works = true, IsTransaction = mutation is RunTransaction },
 
         // The join key limits the new nodes. Many machines may share an address, so the limit of registrations would be too low.
         (ActorKind.Key, _) => command.Enrols ? OfEnrolment : new() { Registers = true },

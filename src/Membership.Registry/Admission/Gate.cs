@@ -150,7 +150,7 @@ internal sealed class Gate(MembershipReplica replica, RegistryOptions options, T
     private async ValueTask<ErrorAnswer?> PayWorkAsync(Actor caller, RequestSource source, Cost cost, Budgets budgets, Permit permit, CancellationToken token)
     {
         var payer = Payer.Of(caller);
-        if (cost.TakesTurn)
+        if (cost.IsTransaction)
         {
             var isNext = await _transactions.WaitAsync(payer, permit, token).ConfigureAwait(false);
             if (!isNext) return Refuse("of one transaction at a time", source, WaitMax);

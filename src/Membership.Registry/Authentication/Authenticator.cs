@@ -53,16 +53,16 @@ internal sealed class Authenticator(MembershipReplica replica, RegistryOptions o
     /// therefore confirms its state before it refuses the request.
     /// </summary>
     /// <param name="request">The request.</param>
-    /// <param name="turn">The turn of the request. Before a refusal, the method waits for earlier requests, because they may make the credential valid.</param>
+    /// <param name="slot">The slot of the request. Before a refusal, the method waits for earlier requests, because they may make the credential valid.</param>
     /// <param name="token">Cancels the wait.</param>
     /// <exception cref="ReplicaUnavailableException">No leader confirmed the state.</exception>
-    public ValueTask<Identity> IdentifyAsync(Request request, Turn turn, CancellationToken token)
+    public ValueTask<Identity> IdentifyAsync(Request request, PipelineSlot slot, CancellationToken token)
     {
         // A configured token does not depend on the state, so the state need not be confirmed.
         if (request is { Claims: null, LegacySignature: null, AdminToken: { } shown } && tokens.IdentifyConfigured(shown, request.Command) is { } admin)
             return new(admin);
         var checking = EndsNode(request) ? new(Identity.RefusedByState(Code.UnknownSigner)) : CheckAsync(request, isConfirmed: false, token);
-        return checking is { IsCompletedSuccessfully: true, Result.DependsOnState: false } ? checking : ConfirmRefusalAsync(checking, request, turn, token);
+        return checking is { IsCompletedSuccessfully: true, Result.DependsOnState: false } ? checking : ConfirmRefusalAsync(checking, request, slot, token);
     }
 
     /// <summary>Authenticates the caller against the present state, which was confirmed after the request arrived.</summary>
@@ -110,11 +110,11 @@ internal sealed class Authenticator(MembershipReplica replica, RegistryOptions o
     // signature, so the replica must confirm its state first.
     private static bool EndsNode(Request request) => request is { Claims: not null, Command: MutationCommand { Mutation: DeregisterNode } };
 
-    private async ValueTask<Identity> ConfirmRefusalAsync(ValueTask<Identity> checking, Request request, Turn turn, CancellationToken token)
+    private async ValueTask<Identity> ConfirmRefusalAsync(ValueTask<Identity> checking, Request request, PipelineSlot slot, CancellationToken token)
     {
         var identity = await checking.ConfigureAwait(false);
         if (!identity.DependsOnState) return identity;
-        await turn.WaitForEarlierAsync().ConfigureAwait(false);
+        await slot.WaitForEarlierAsync().ConfigureAwait(false);
         await replica.ConfirmForClientAsync(token).ConfigureAwait(false);
         return await IdentifyConfirmedAsync(request, token).ConfigureAwait(false);
     }

@@ -18,29 +18,29 @@ internal sealed class MutationHandler(
     /// <exception cref="ReplicaUnavailableException">The state could not be confirmed. Nothing was proposed.</exception>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<Identity> HandleAsync(
-        Request request, MutationCommand command, RequestSource source, Turn turn, AnswerWriter writer, CancellationToken token)
+        Request request, MutationCommand command, RequestSource source, PipelineSlot slot, AnswerWriter writer, CancellationToken token)
     {
         // 1. Authenticate, unless the replica is overloaded.
         using var queued = await admission.QueueAsync(request, command, source, token).ConfigureAwait(false);
         if (queued.Refusal is { } overload)
         {
-            source.Order.Record(request, turn, new(overload.Code, 0));
+            source.Order.Record(request, slot, new(overload.Code, 0));
 
             // The delay must end well within a client's default timeout. Otherwise a fleet would time out together, and come back together.
             writer.WriteError(overload with { RetryAfter = overload.RetryAfter / 3 });
             return Identity.Nobody;
         }
 
-        var identity = await authenticator.IdentifyAsync(request, turn, token).ConfigureAwait(false);
-        if (turn.IsPipelined && !MayBePipelined(identity))
+        var identity = await authenticator.IdentifyAsync(request, slot, token).ConfigureAwait(false);
+        if (slot.IsPipelined && !MayBePipelined(identity))
         {
-            await turn.WaitForEarlierAsync().ConfigureAwait(false);
-            turn = Turn.None;
-            identity = await authenticator.IdentifyAsync(request, turn, token).ConfigureAwait(false);
+            await slot.WaitForEarlierAsync().ConfigureAwait(false);
+            slot = PipelineSlot.None;
+            identity = await authenticator.IdentifyAsync(request, slot, token).ConfigureAwait(false);
         }
 
         // 2. Admit.
-        await turn.Begun.ConfigureAwait(false);
+        await slot.Begun.ConfigureAwait(false);
         using var permit = await admission.AdmitAsync(request, command, identity, source, token).ConfigureAwait(false);
         if (permit.Refusal is { } refusal)
         {
@@ -54,10 +54,10 @@ internal sealed class MutationHandler(
         if (await dryRuns.FindRefusalOfEnrolmentAsync(change, token).ConfigureAwait(false) is not { } outcome)
         {
             // A caller must not let its next transaction begin early by closing the connection.
-            outcome = await proposer.ProposeAsync(change, source.Order, turn, permit.HoldsBackOthers ? CancellationToken.None : token).ConfigureAwait(false);
+            outcome = await proposer.ProposeAsync(change, source.Order, slot, permit.HoldsBackOthers ? CancellationToken.None : token).ConfigureAwait(false);
             if (MutationProposer.MayDifferNextTime(outcome))
-                (change, outcome) = await proposer.ProposeAgainAsync(change, outcome, source.Order, turn, token).ConfigureAwait(false);
-            source.Order.Record(request, turn, outcome);
+                (change, outcome) = await proposer.ProposeAgainAsync(change, outcome, source.Order, slot, token).ConfigureAwait(false);
+            source.Order.Record(request, slot, outcome);
         }
 
         // 4. Answer.

@@ -24,22 +24,22 @@ internal sealed class MutationProposer(MembershipReplica replica, ClusterSecret 
     /// <summary>Returns the mutation with the values from the present state in place of its tokens.</summary>
     public Mutation Complete(in RequestedChange change) => change.Command.ReplaceTokens(InputsOf(change));
 
-    /// <summary>Proposes the change, and passes the turn on to the connection's next mutation.</summary>
-    public Task<Outcome> ProposeAsync(in RequestedChange change, RequestOrder order, Turn turn, CancellationToken token)
+    /// <summary>Proposes the change, and passes the slot on to the connection's next mutation.</summary>
+    public Task<Outcome> ProposeAsync(in RequestedChange change, RequestOrder order, PipelineSlot slot, CancellationToken token)
     {
-        var proposing = ProposeAsync(change, order.LaneOf(turn, replica), token);
-        turn.Pass();
+        var proposing = ProposeAsync(change, order.LaneOf(slot, replica), token);
+        slot.Pass();
         return proposing;
     }
 
     /// <summary>Returns the final outcome, and the change with the credential that has led to it.</summary>
     public async Task<(RequestedChange Change, Outcome Outcome)> ProposeAgainAsync(
-        RequestedChange change, Outcome outcome, RequestOrder order, Turn turn, CancellationToken token)
+        RequestedChange change, Outcome outcome, RequestOrder order, PipelineSlot slot, CancellationToken token)
     {
         // The credential was replaced after its check. It is checked against a confirmed state, and the second proposal has the same request id.
         if (outcome.Code == Code.StaleCredential)
         {
-            await turn.WaitForEarlierAsync().ConfigureAwait(false);
+            await slot.WaitForEarlierAsync().ConfigureAwait(false);
             await replica.ConfirmForClientAsync(token).ConfigureAwait(false);
             var identity = await authenticator.IdentifyConfirmedAsync(change.Request, token).ConfigureAwait(false);
             change = change with { Identity = identity };
@@ -52,7 +52,7 @@ internal sealed class MutationProposer(MembershipReplica replica, ClusterSecret 
         if (outcome.Code == Code.RequestIdReused && secret.Other is { } other)
         {
             change = new(change.Request, change.Command, change.Identity, ActorUnder(other, change), replica, other);
-            outcome = await ProposeAsync(change, order.LaneOf(turn, replica), token).ConfigureAwait(false);
+            outcome = await ProposeAsync(change, order.LaneOf(slot, replica), token).ConfigureAwait(false);
         }
 
         return (change, outcome);

@@ -48,7 +48,7 @@ internal sealed class OperatorHandler(MembershipReplica replica, Authenticator a
         }
 
         var isFresh = query is GetStatus or ClusterStatus or SnapshotRead { Index: null } && await queries.TryConfirmAsync(token).ConfigureAwait(false);
-        var identity = await authenticator.IdentifyAsync(request, Turn.None, token).ConfigureAwait(false);
+        var identity = await authenticator.IdentifyAsync(request, PipelineSlot.None, token).ConfigureAwait(false);
         identity = queries.CheckSignature(request, identity);
         if (identity.Code != Code.Ok) writer.WriteError(new(identity.Code));
         return (identity, identity.Code != Code.Ok, isFresh);

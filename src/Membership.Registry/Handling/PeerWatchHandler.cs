@@ -59,7 +59,7 @@ internal sealed class PeerWatchHandler(
         finally
         {
             // The caller's code must not run inside the loop that serves streams.
-            await default(PoolTurn);
+            await default(ThreadPoolYield);
         }
     }
 
@@ -100,7 +100,7 @@ internal sealed class PeerWatchHandler(
         var required = OtherRequiredNetworks(consumer);
         using var period = new StreamWait(_checks, wait, isFollowed: send is not null, time, token);
         if (!isDue) period.Restart();
-        await replica.Delivery.WaitForTurnAsync(watch.Selection.Node).ConfigureAwait(false);
+        await replica.Delivery.WaitForDeliveryAsync(watch.Selection.Node).ConfigureAwait(false);
         while (true)
         {
             token.ThrowIfCancellationRequested();
@@ -145,7 +145,7 @@ internal sealed class PeerWatchHandler(
             (isDue, cursor) = (false, next);
             if (!next.ListedUntil.IsNobody)
             {
-                await replica.Delivery.WaitForTurnAsync(watch.Selection.Node).ConfigureAwait(false);
+                await replica.Delivery.WaitForDeliveryAsync(watch.Selection.Node).ConfigureAwait(false);
                 continue;
             }
 

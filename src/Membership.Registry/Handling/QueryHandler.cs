@@ -176,7 +176,7 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
     }
 
     private ValueTask<Identity> IdentifyAsync(Request request, Query query, CancellationToken token) =>
-        IsLinearizable(query) ? authenticator.IdentifyConfirmedAsync(request, token) : authenticator.IdentifyAsync(request, Turn.None, token);
+        IsLinearizable(query) ? authenticator.IdentifyConfirmedAsync(request, token) : authenticator.IdentifyAsync(request, PipelineSlot.None, token);
 
     // Writes the error for a caller that is refused.
     private Identity Admit(Request request, Identity identity, AnswerWriter writer)

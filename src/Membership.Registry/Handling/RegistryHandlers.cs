@@ -127,29 +127,29 @@ public sealed partial class RegistryHandlers
     /// <param name="token">Cancels the wait. A proposed mutation may still be applied.</param>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public ValueTask<RegistryAnswer> HandleAsync(ReadOnlyMemory<byte> content, RequestSource source, CancellationToken token = default) =>
-        HandleAsync(ReadRequest.Of(content, Parser), AtOwnEndpoint(source), Turn.None, command: null, token);
+        HandleAsync(ReadRequest.Of(content, Parser), AtOwnEndpoint(source), PipelineSlot.None, command: null, token);
 
-    /// <summary>Answers a parsed request in its turn among the requests of its connection.</summary>
-    internal ValueTask<RegistryAnswer> HandleAsync(ReadRequest read, RequestSource source, Turn turn, CancellationToken token) =>
-        HandleAsync(read, source, turn, command: null, token);
+    /// <summary>Answers a parsed request in its slot among the requests of its connection.</summary>
+    internal ValueTask<RegistryAnswer> HandleAsync(ReadRequest read, RequestSource source, PipelineSlot slot, CancellationToken token) =>
+        HandleAsync(read, source, slot, command: null, token);
 
     /// <summary>Answers a request if it has the given command. The answer to any other command is <see cref="Code.UnknownCommand"/>.</summary>
     internal ValueTask<RegistryAnswer> HandleAsync(ReadOnlyMemory<byte> content, RequestSource source, string command, CancellationToken token) =>
-        HandleAsync(ReadRequest.Of(content, Parser.WithGoDefaults), AtOwnEndpoint(source), Turn.None, command, token);
+        HandleAsync(ReadRequest.Of(content, Parser.WithGoDefaults), AtOwnEndpoint(source), PipelineSlot.None, command, token);
 
     /// <summary>Answers a parsed request. If <paramref name="command"/> is given, the request must have this command.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     internal async ValueTask<RegistryAnswer> HandleAsync(
-        ReadRequest read, RequestSource source, Turn turn, string? command, CancellationToken token)
+        ReadRequest read, RequestSource source, PipelineSlot slot, string? command, CancellationToken token)
     {
         ArgumentNullException.ThrowIfNull(source);
         using var writer = new AnswerWriter { Call = read.Call };
-        if (read.Request is { } request) await RunAsync(request, source, turn, command, writer, token).ConfigureAwait(false);
+        if (read.Request is { } request) await RunAsync(request, source, slot, command, writer, token).ConfigureAwait(false);
         else RefuseUnreadable(read.Fault!, writer);
         if (Cost.OfAnswer(writer.Code, read.Request, read.Content.Length) is > 0 and var units)
         {
             // The next mutation of the connection may be a renewal, so it must not wait for the delay.
-            turn.Pass();
+            slot.Pass();
             await Gate.DelayAsync(writer.Caller, source, units, token).ConfigureAwait(false);
         }
 
@@ -163,7 +163,7 @@ public sealed partial class RegistryHandlers
     /// <inheritdoc cref="InProcessCall"/>
     internal ValueTask HandleAsync(LocalRequest request, AnswerWriter answer, CancellationToken token)
     {
-        if (request.Valid is { } valid) return RunAsync(valid, RequestSource.InProcess, Turn.None, command: null, answer, token);
+        if (request.Valid is { } valid) return RunAsync(valid, RequestSource.InProcess, PipelineSlot.None, command: null, answer, token);
         RefuseUnreadable(request.Fault!, answer);
         return default;
     }
@@ -189,7 +189,7 @@ public sealed partial class RegistryHandlers
 
     // Every request takes this path, whether its answer is JSON or typed.
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
-    private async ValueTask RunAsync(Request request, RequestSource source, Turn turn, string? command, AnswerWriter writer, CancellationToken token)
+    private async ValueTask RunAsync(Request request, RequestSource source, PipelineSlot slot, string? command, AnswerWriter writer, CancellationToken token)
     {
         writer.LacksVote = _lacksVote;
         writer.Issuer = _issuer;
@@ -203,7 +203,7 @@ public sealed partial class RegistryHandlers
             {
                 // A query waits here and not in its handler, because each further method that waits costs a tenth of a read.
                 if (AsStateQuery(request) is { } query) await _queries.PrepareAsync(request, query, source, writer, token).ConfigureAwait(false);
-                identity = await AnswerAsync(request, source, turn, writer, token).ConfigureAwait(false);
+                identity = await AnswerAsync(request, source, slot, writer, token).ConfigureAwait(false);
             }
 
             code = writer.Code;
@@ -270,13 +270,13 @@ public sealed partial class RegistryHandlers
     private static Query? AsStateQuery(Request request) => request.Definition is QueryDefinition { ReadsState: true } ? (Query)request.Command : null;
 
     private ValueTask<Identity> AnswerAsync(
-        Request request, RequestSource source, Turn turn, AnswerWriter writer, CancellationToken token)
+        Request request, RequestSource source, PipelineSlot slot, AnswerWriter writer, CancellationToken token)
     {
         if (AsStateQuery(request) is { } read) return _queries.HandleAsync(request, read, source, writer, token);
         return request.Command switch
         {
-            MutationCommand command when StockRegistrationHandler.Handles(request) => _registrations.HandleAsync(request, command, source, turn, writer, token),
-            MutationCommand command => _mutations.HandleAsync(request, command, source, turn, writer, token),
+            MutationCommand command when StockRegistrationHandler.Handles(request) => _registrations.HandleAsync(request, command, source, slot, writer, token),
+            MutationCommand command => _mutations.HandleAsync(request, command, source, slot, writer, token),
             Protocol.Requests.Watch watch => _watches.HandleAsync(request, watch, CountPages(watch, source), writer, token),
             WatchPeers watch => _peers.HandleAsync(request, watch, source, writer, token),
             Query query and (GetStatus or OperatorCommand) => _operators.HandleAsync(request, query, source, writer, token),

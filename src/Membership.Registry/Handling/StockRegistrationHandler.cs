@@ -20,13 +20,13 @@ internal sealed class StockRegistrationHandler(MembershipReplica replica, Authen
     /// <summary>Writes the answer and returns the caller's identity.</summary>
     /// <exception cref="ReplicaUnavailableException">The state could not be confirmed. Nothing was proposed.</exception>
     public async ValueTask<Identity> HandleAsync(
-        Request request, MutationCommand command, RequestSource source, Turn turn, AnswerWriter writer, CancellationToken token)
+        Request request, MutationCommand command, RequestSource source, PipelineSlot slot, AnswerWriter writer, CancellationToken token)
     {
         var code = authenticator.CheckRequiredCredential(request, source);
         if (code != Code.TlsRequired)
         {
             // The key may be new in the state, or part of an earlier request of the connection.
-            await turn.WaitForEarlierAsync().ConfigureAwait(false);
+            await slot.WaitForEarlierAsync().ConfigureAwait(false);
             await replica.ConfirmForClientAsync(token).ConfigureAwait(false);
             var identity = await authenticator.IdentifyConfirmedAsync(request, token).ConfigureAwait(false);
             if (identity.Code == Code.Ok && FindRegistration(command) is { } registration)
@@ -36,7 +36,7 @@ internal sealed class StockRegistrationHandler(MembershipReplica replica, Authen
             }
         }
 
-        if (code == Code.Ok) return await mutations.HandleAsync(request, command, source, turn, writer, token).ConfigureAwait(false);
+        if (code == Code.Ok) return await mutations.HandleAsync(request, command, source, slot, writer, token).ConfigureAwait(false);
 
         // Stock clients look for the word "invalid" in the answer to a malformed key.
         var isMalformed = code == Code.SignatureRequired && ((RegisterNode)command.Mutation).PublicKey == default;

@@ -13,7 +13,7 @@ internal sealed class ConnectionOrder(int inFlightMax) : RequestOrder
 {
     private readonly PendingResponses _pending = new(inFlightMax);
     private StartRule _lastRule;
-    private Turn _lastTurn = Turn.None;
+    private PipelineSlot _lastSlot = PipelineSlot.None;
     private ProposalLane? _lane;
     private volatile bool _isRejecting;
     private ulong _revision;
@@ -53,21 +53,21 @@ internal sealed class ConnectionOrder(int inFlightMax) : RequestOrder
         if (rule == StartRule.Unordered)
         {
             _pending.AddUnordered();
-            return new(Number: null, Turn.None);
+            return new(Number: null, PipelineSlot.None);
         }
 
         _lastRule = rule;
         var number = _pending.Add();
-        if (rule != StartRule.Pipelined) return new(number, Turn.None);
-        _lastTurn = new(_pending, earlier: number, _lastTurn.Passed);
-        return new(number, _lastTurn);
+        if (rule != StartRule.Pipelined) return new(number, PipelineSlot.None);
+        _lastSlot = new(_pending, earlier: number, _lastSlot.Passed);
+        return new(number, _lastSlot);
     }
 
     /// <summary>Starts and completes a request that the connection refuses unread. Its answer has no call number, so it follows all numbered ones.</summary>
     public async Task<Ticket> AddRefusalAsync()
     {
         await _pending.WaitUntilUnorderedSentAsync().ConfigureAwait(false);
-        var ticket = new Ticket(_pending.Add(), Turn.None);
+        var ticket = new Ticket(_pending.Add(), PipelineSlot.None);
         Complete(ticket);
         return ticket;
     }
@@ -75,7 +75,7 @@ internal sealed class ConnectionOrder(int inFlightMax) : RequestOrder
     /// <summary>Reports that a request has its answer, or was abandoned.</summary>
     public void Complete(Ticket ticket)
     {
-        ticket.Turn.Pass();
+        ticket.Slot.Pass();
         if (ticket.Number is { } number) _pending.Complete(number);
     }
 
@@ -100,20 +100,20 @@ internal sealed class ConnectionOrder(int inFlightMax) : RequestOrder
     // A client that numbers its requests sends again at any time. So a rejection does not extend to such requests, or start with them.
     public override bool Rejects(Request mutation) => _isRejecting && mutation.Call is null;
 
-    public override ProposalLane? LaneOf(Turn turn, MembershipReplica replica)
+    public override ProposalLane? LaneOf(PipelineSlot slot, MembershipReplica replica)
     {
-        if (!turn.IsPipelined) return null;
+        if (!slot.IsPipelined) return null;
         if (_lane is null) Interlocked.CompareExchange(ref _lane, replica.OpenClientLane(), null);
         return _lane;
     }
 
-    public override void Record(Request mutation, Turn turn, in Outcome outcome)
+    public override void Record(Request mutation, PipelineSlot slot, in Outcome outcome)
     {
         RaiseRevision(outcome.Revision);
         var mustBeRepeated = outcome.Revision == 0 && outcome.Code.Row().Kind is CodeKind.Busy or CodeKind.Unknown;
         if (!mustBeRepeated) return;
         if (mutation.Call is null) StartRejecting();
-        else if (turn.IsPipelined) _lane?.Resume();
+        else if (slot.IsPipelined) _lane?.Resume();
     }
 
     private async Task WaitForOrderedAsync(CancellationToken broken)
@@ -136,5 +136,5 @@ internal sealed class ConnectionOrder(int inFlightMax) : RequestOrder
 
 /// <summary>A started request in the order of its connection.</summary>
 /// <param name="Number">The position of its answer; null for an answer that may overtake others.</param>
-/// <param name="Turn">Its turn among the pipelined mutations.</param>
-internal readonly record struct Ticket(long? Number, Turn Turn);
+/// <param name="Slot">Its slot among the pipelined mutations.</param>
+internal readonly record struct Ticket(long? Number, PipelineSlot Slot);

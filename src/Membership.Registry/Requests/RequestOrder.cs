@@ -19,10 +19,10 @@ internal class RequestOrder
     public virtual bool Rejects(Request mutation) => false;
 
     /// <summary>Returns the lane that proposes the mutation after the earlier ones; null when it needs none.</summary>
-    public virtual ProposalLane? LaneOf(Turn turn, MembershipReplica replica) => null;
+    public virtual ProposalLane? LaneOf(PipelineSlot slot, MembershipReplica replica) => null;
 
     /// <summary>Records the outcome of a proposed mutation.</summary>
-    public virtual void Record(Request mutation, Turn turn, in Outcome outcome)
+    public virtual void Record(Request mutation, PipelineSlot slot, in Outcome outcome)
     {
     }
 }

@@ -244,7 +244,7 @@ internal sealed class WireConnection : IDisposable
     {
         try
         {
-            var answer = await _services.Handle(request, _source, ticket.Turn, token).ConfigureAwait(false);
+            var answer = await _services.Handle(request, _source, ticket.Slot, token).ConfigureAwait(false);
             if (answer.HasShownCredential) _history.SetAuthenticated(answer.Caller);
             _lease?.SetAuthenticated(_history.Caller);
             return _buffers.HoldAnswer(request, answer, _history.Caller);

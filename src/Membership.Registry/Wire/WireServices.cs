@@ -9,9 +9,9 @@ namespace Membership.Registry.Wire;
 /// <summary>Answers a request.</summary>
 /// <param name="request">The request.</param>
 /// <param name="source">The origin of the request.</param>
-/// <param name="turn">The turn of a pipelined mutation. The replica can send such mutations to the leader together.</param>
+/// <param name="slot">The slot of a pipelined mutation. The replica can send such mutations to the leader together.</param>
 /// <param name="token">Cancels the wait for the answer.</param>
-internal delegate ValueTask<RegistryAnswer> HandleRequest(ReadRequest request, RequestSource source, Turn turn, CancellationToken token);
+internal delegate ValueTask<RegistryAnswer> HandleRequest(ReadRequest request, RequestSource source, PipelineSlot slot, CancellationToken token);
 
 /// <summary>The services that all connections of an endpoint share.</summary>
 /// <param name="Parser">Parses requests.</param>

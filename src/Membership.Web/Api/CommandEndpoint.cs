@@ -85,7 +85,7 @@ internal sealed class CommandEndpoint(IServiceProvider services)
             var request = route?.Read(context) ?? (refusal is null ? await body.ParseAsync(command, shown, _handlers.Value.Parser.Strict) : default);
             if (!EventIds.TryResume(context.Request, request.Request)) refusal = ErrorContent.Of(new(Code.InvalidArgument) { Field = MachineHeaders.Cursor });
             var answer = refusal ?? await _handlers.Value.HandleAsync(
-                request, source with { SendPage = page => SendPageAsync(context, page, history, buffers) }, Turn.None, command, token);
+                request, source with { SendPage = page => SendPageAsync(context, page, history, buffers) }, PipelineSlot.None, command, token);
             Payer? caller = answer.HasShownCredential ? Payer.Of(answer.Caller) : null;
             HttpAdmission.SetAuthenticated(context, caller);
             connection.ValidToken = history.ValidToken ?? connection.ValidToken;
@@ -103,7 +103,7 @@ internal sealed class CommandEndpoint(IServiceProvider services)
     {
         if (shown is null) return null;
         var status = ReadRequest.Of(RequestBody.ComposeStatus(shown), _handlers.Value.Parser);
-        var answer = await _handlers.Value.HandleAsync(status, source, Turn.None, token);
+        var answer = await _handlers.Value.HandleAsync(status, source, PipelineSlot.None, token);
         if (!answer.HasShownCredential) return null;
         HttpAdmission.SetAuthenticated(context, Payer.Of(answer.Caller));
         return Payer.Of(answer.Caller);

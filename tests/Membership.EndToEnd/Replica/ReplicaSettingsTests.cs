@@ -115,7 +115,7 @@ public sealed partial class ReplicaSettingsTests : IDisposable
     {
         Assert.Empty(ReplicaSettings.Collect([], Variables(("TLS_CERTIFICATE", ""), ("METRICS", ""), ("INSECURE_PLAINTEXT", ""))).AsEnumerable());
         var settings = ReplicaSettings.Collect(["--page", "8080"], Variables(("PAGE_DEMANDS_TOKEN", "")));
-        Assert.Throws<FormatException>(() => PagePlan.Make(settings, new(null, null)));
+        Assert.Throws<FormatException>(() => DashboardPlan.Make(settings, new(null, null)));
     }
 
     [Fact]
@@ -132,7 +132,7 @@ public sealed partial class ReplicaSettingsTests : IDisposable
     public void Invalid_flag_does_not_open_the_page(string word)
     {
         var settings = ReplicaSettings.Collect(["--page", "8080", $"--page-demands-token={word}"], Variables());
-        Assert.StartsWith("page-demands-token:", Assert.Throws<FormatException>(() => PagePlan.Make(settings, new(null, null))).Message, StringComparison.Ordinal);
+        Assert.StartsWith("page-demands-token:", Assert.Throws<FormatException>(() => DashboardPlan.Make(settings, new(null, null))).Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -143,7 +143,7 @@ public sealed partial class ReplicaSettingsTests : IDisposable
         foreach (var word in new[] { "true", "True", "TRUE" })
         {
             var settings = ReplicaSettings.Collect(["--page", "8080", "--admin-tokens-file", tokens], Variables(("PAGE_DEMANDS_TOKEN", word)));
-            Assert.Equal("token", Assert.Single(PagePlan.Make(settings, new(new(tokens), null))!.Tokens!.All));
+            Assert.Equal("token", Assert.Single(DashboardPlan.Make(settings, new(new(tokens), null))!.Tokens!.All));
         }
     }
 

@@ -41,15 +41,15 @@ internal sealed class ScriptedHandlers
     /// <summary>Whether a mutation counts as proposed immediately, so that later mutations may start.</summary>
     public bool ProposesAtOnce { get; set; }
 
-    public async ValueTask<RegistryAnswer> HandleAsync(ReadRequest read, RequestSource source, Turn turn, CancellationToken token)
+    public async ValueTask<RegistryAnswer> HandleAsync(ReadRequest read, RequestSource source, PipelineSlot slot, CancellationToken token)
     {
         Source = source;
         var text = Encoding.UTF8.GetString(read.Content.Span);
         if (read.Request is not { } request) return Refuse(read);
-        await turn.Begun;
+        await slot.Begun;
         Begun.Enqueue(text);
         RunningMax = Math.Max(RunningMax, Interlocked.Increment(ref _running));
-        if (ProposesAtOnce) turn.Pass();
+        if (ProposesAtOnce) slot.Pass();
         try
         {
             if (_gates.TryGetValue(request.Type, out var gate)) await gate.Task.WaitAsync(token);

@@ -127,7 +127,7 @@ public sealed class RepetitionProperties(SharedReplica shared)
         keyed["idempotency_key"] = "once";
         var read = ReadRequest.Of(Encoding.UTF8.GetBytes(Layout(keyed, layout)), new RequestParser());
         read.Request!.Caller = caller;
-        Assert.True(Answer.TryParse((await _client.Handlers.HandleAsync(read, RequestSource.InProcess, Turn.None, default)).Content, out var answer));
+        Assert.True(Answer.TryParse((await _client.Handlers.HandleAsync(read, RequestSource.InProcess, PipelineSlot.None, default)).Content, out var answer));
         return answer;
     }
 

@@ -101,11 +101,11 @@ public sealed class WorkTests(SharedReplica shared) : IDisposable
             "forged" => (Sign(node with { Key = TestNode.NewKey() }, _client.Payload(node, "list_networks")), Code.SignatureInvalid),
             _ => ("{", Code.InvalidJson),
         };
-        var turn = new Turn(new(max: 1), earlier: 0, Task.CompletedTask);
+        var slot = new PipelineSlot(new(max: 1), earlier: 0, Task.CompletedTask);
 
-        var refusal = handlers.HandleAsync(ReadRequest.Of(Encoding.UTF8.GetBytes(request), handlers.Parser), Source, turn, CancellationToken.None).AsTask();
+        var refusal = handlers.HandleAsync(ReadRequest.Of(Encoding.UTF8.GetBytes(request), handlers.Parser), Source, slot, CancellationToken.None).AsTask();
 
-        await turn.Passed.WaitAsync(Wait.Limit);
+        await slot.Passed.WaitAsync(Wait.Limit);
         Assert.Equal(Code.Ok, await SendAsync(node, "renew_node"));
         await time.EndPauseAsync(refusal, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1));
         Assert.Equal(code, (await refusal).Code);

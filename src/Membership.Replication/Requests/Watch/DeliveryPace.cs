@@ -17,7 +17,7 @@ internal sealed class DeliveryPace(TimeProvider time)
     private static readonly TimeSpan RoundMax = TimeSpan.FromSeconds(1.2);
 
     // The longest time for which a reader of old events waits for its turn.
-    private static readonly TimeSpan TurnMax = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan HistoryWaitMax = TimeSpan.FromSeconds(2);
 
     // Each pause wakes two threads. So shorter pauses are added up until they reach this length.
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(8);
@@ -61,7 +61,7 @@ internal sealed class DeliveryPace(TimeProvider time)
             var now = Now;
             var turn = Later(_historyFree, now);
             _historyFree = turn + (PauseForEach * events / EventsOfPause);
-            return turn - now < TurnMax ? turn - now : TurnMax;
+            return turn - now < HistoryWaitMax ? turn - now : HistoryWaitMax;
         }
     }
 

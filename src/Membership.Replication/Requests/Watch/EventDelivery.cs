@@ -55,7 +55,7 @@ internal sealed class EventDelivery(EventRing ring, Func<EventSubjects, NetworkI
                 if (!end.IsCancellationRequested && new EventWaiter(this, from, max, filter) is var waiter && TryWait(waiter))
                 {
                     await using (GiveUpAt(waiter, end).ConfigureAwait(false)) await waiter.Task.ConfigureAwait(false);
-                    if (!isPrompt || waiter.Page is null) await default(PoolTurn);
+                    if (!isPrompt || waiter.Page is null) await default(ThreadPoolYield);
                     if (waiter.Page is { } page) return page;
                     from = waiter.Unread;
                 }
@@ -98,7 +98,7 @@ internal sealed class EventDelivery(EventRing ring, Func<EventSubjects, NetworkI
 
     /// <summary>Waits for a turn in the same way, for a stream that has something to read already.</summary>
     /// <exception cref="ReplicaUnavailableException">The replica has stopped or is in quarantine.</exception>
-    public async ValueTask WaitForTurnAsync(NodeId node) =>
+    public async ValueTask WaitForDeliveryAsync(NodeId node) =>
         await WaitAsync(new(this, from: 0, [], static _ => false) { Node = node }, CancellationToken.None).ConfigureAwait(false);
 
     /// <summary>Ends a wait without an event.</summary>
@@ -194,7 +194,7 @@ internal sealed class EventDelivery(EventRing ring, Func<EventSubjects, NetworkI
         {
             for (var isFirst = true; TakeBatch() is var (lane, isLate); isFirst = false)
             {
-                if (!isFirst) await default(PoolTurn);
+                if (!isFirst) await default(ThreadPoolYield);
                 var (begun, weight) = (_pace.Now, _batch.Sum(static waiter => waiter.Weight));
                 foreach (var waiter in _batch) waiter.TrySetResult();
                 var (cost, pause) = _pace.Charge(weight, begun, Volatile.Read(ref _consumers), isLate);

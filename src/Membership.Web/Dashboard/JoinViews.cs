@@ -1,7 +1,7 @@
 using Membership.Queries;
 using Membership.State;
 
-namespace Membership.Web.Page;
+namespace Membership.Web.Dashboard;
 
 /// <summary>A join key, without its secret.</summary>
 internal sealed record JoinKeyView(uint Id, string Label, long? ExpiresAt, uint Uses, uint Used, IReadOnlyList<string> Tags, uint MemberLifetimeS, bool Enrols)

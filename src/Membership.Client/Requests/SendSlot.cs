@@ -3,9 +3,9 @@ namespace Membership.Client;
 /// <summary>
 /// The place of a mutation among the mutations of a client. A mutation is written to a connection only after all earlier ones were written or have ended.
 /// </summary>
-/// <param name="earlier">Completes when all earlier mutations have passed their turns.</param>
+/// <param name="earlier">Completes when all earlier mutations have passed their slots.</param>
 /// <remarks>Thread-safe.</remarks>
-internal sealed class SendTurn(Task earlier)
+internal sealed class SendSlot(Task earlier)
 {
     private readonly TaskCompletionSource _passed = new();
 

@@ -1,10 +1,10 @@
 using System.Net;
 using Membership.Replication;
 using Membership.State;
-using Membership.Web.Page;
+using Membership.Web.Dashboard;
 using Xunit;
 
-namespace Membership.EndToEnd.Page;
+namespace Membership.EndToEnd.Dashboard;
 
 /// <summary>The page compares the digests of replicas.</summary>
 public sealed class DigestComparisonTests

@@ -12,14 +12,14 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Microsoft.Net.Http.Headers;
 
-namespace Membership.Web.Page;
+namespace Membership.Web.Dashboard;
 
 /// <summary>Checks who may read the page, and sets the security headers.</summary>
 /// <param name="readers">Determines who may read the page, unless the application has a policy for it.</param>
 /// <param name="services">The application's services. They contain the options of the registry with the admin tokens.</param>
 /// <param name="admission">The limits for wrong tokens.</param>
 /// <param name="logger">Logs refused passwords without their values.</param>
-internal sealed partial class PageAccess(PageReaders readers, IServiceProvider services, HttpAdmission admission, ILogger logger)
+internal sealed partial class DashboardAccess(PageReaders readers, IServiceProvider services, HttpAdmission admission, ILogger logger)
 {
     // Forbids content from other sites and inline scripts, so that a name that contains markup cannot run a script.
     private const string ContentPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
@@ -38,7 +38,7 @@ internal sealed partial class PageAccess(PageReaders readers, IServiceProvider s
         headers["Cross-Origin-Resource-Policy"] = "same-origin";
         headers.CacheControl = "no-store";
         headers["X-Accel-Buffering"] = "no"; // Without this header, a proxy such as nginx delays events.
-        var result = PagePolicy.Admits(context) ? null
+        var result = DashboardPolicy.Admits(context) ? null
             : readers == PageReaders.Everyone ? null
             : readers == PageReaders.ThisMachine ? CheckMachine(context)
             : IsOpenToDeveloper(context) ? null
@@ -58,7 +58,7 @@ internal sealed partial class PageAccess(PageReaders readers, IServiceProvider s
 
     /// <summary>Returns true when an admitted request still has access. Its token may have been removed from the registry since then.</summary>
     public bool HasAccess(HttpContext context) =>
-        readers != PageReaders.Admins || PagePolicy.Admits(context) || IsOpenToDeveloper(context) || ShowsToken(context.Request);
+        readers != PageReaders.Admins || DashboardPolicy.Admits(context) || IsOpenToDeveloper(context) || ShowsToken(context.Request);
 
     private bool IsOpenToDeveloper(HttpContext context) => _developer.Admits(context) && !Tokens.Any();
 

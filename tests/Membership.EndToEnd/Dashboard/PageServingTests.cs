@@ -7,7 +7,7 @@ using System.Text.Json;
 using Membership.EndToEnd.Infrastructure;
 using Xunit;
 
-namespace Membership.EndToEnd.Page;
+namespace Membership.EndToEnd.Dashboard;
 
 /// <summary>The HTTP responses behind the page.</summary>
 [Collection(RunningCluster.Name)]

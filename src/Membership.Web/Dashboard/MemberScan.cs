@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Membership.State;
 
-namespace Membership.Web.Page;
+namespace Membership.Web.Dashboard;
 
 /// <summary>The fields by which the dashboard filters, sorts and counts a member. <paramref name="ExpiresAt"/> ignores the lease.</summary>
 internal readonly record struct ScannedMember(NodeId Node, Role Role, ImmutableArray<string> Tags, bool IsSuspended, long? ExpiresAt, uint LifetimeS)

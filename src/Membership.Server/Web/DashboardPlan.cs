@@ -7,13 +7,13 @@ namespace Membership.Server.Web;
 /// <summary>The operator's page. It is only served on this machine, because it shows everything that an admin may see.</summary>
 /// <param name="Port">The loopback port.</param>
 /// <param name="Tokens">The tokens, one of which the page requires; null when it requires none.</param>
-internal sealed record PagePlan(int Port, TokenFiles? Tokens)
+internal sealed record DashboardPlan(int Port, TokenFiles? Tokens)
 {
     /// <summary>Creates the plan from the settings, or returns null when there is no page.</summary>
     /// <param name="settings">The settings.</param>
     /// <param name="tokens">The files of tokens.</param>
     /// <exception cref="FormatException">A setting is wrong; the message names it.</exception>
-    public static PagePlan? Make(IConfiguration settings, TokenFiles tokens)
+    public static DashboardPlan? Make(IConfiguration settings, TokenFiles tokens)
     {
         if (settings["page"] is not { } text) return null;
         var port = WebPorts.ReadPort("page", text);
@@ -27,6 +27,6 @@ internal sealed record PagePlan(int Port, TokenFiles? Tokens)
     public void AddTo(IServiceCollection services)
     {
         services.AddSingleton(this);
-        services.AddHostedService<PageServer>();
+        services.AddHostedService<DashboardServer>();
     }
 }

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Membership.Web.Page;
+namespace Membership.Web.Dashboard;
 
 /// <summary>The content of a search box. Strings match by substring, numbers match exactly, and <c>#7</c> means node 7.</summary>
 internal sealed class TableSearch

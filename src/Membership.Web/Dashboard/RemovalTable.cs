@@ -1,7 +1,7 @@
 using Membership.Queries;
 using Membership.State;
 
-namespace Membership.Web.Page;
+namespace Membership.Web.Dashboard;
 
 /// <summary>Reads removals by network, newest first, or by machine.</summary>
 internal static class RemovalTable

@@ -7,12 +7,12 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
-namespace Membership.Web.Page;
+namespace Membership.Web.Dashboard;
 
 /// <summary>Serves the page for operators: its files and its data.</summary>
-internal sealed class OperatorsPage
+internal sealed class DashboardRoutes
 {
-    private const string Folder = "Membership.Web.Page.";
+    private const string Folder = "Membership.Web.Dashboard.";
     private static readonly string[] Scripts =
     [
         "page.js", "views.js", "routes.js", "rows.js", "cluster.js", "charts.js", "networks.js", "nodes.js", "records.js",
@@ -21,17 +21,17 @@ internal sealed class OperatorsPage
 
     private readonly IHostApplicationLifetime _lifetime;
     private readonly HttpAdmission _admission;
-    private readonly PageAccess _access;
-    private readonly PageQueries _queries;
-    private readonly PageFeed _feed;
+    private readonly DashboardAccess _access;
+    private readonly DashboardQueries _queries;
+    private readonly DashboardFeed _feed;
 
-    public OperatorsPage(IServiceProvider services, PageReaders readers)
+    public DashboardRoutes(IServiceProvider services, PageReaders readers)
     {
         var loggers = services.GetRequiredService<ILoggerFactory>();
         var replica = new Lazy<MembershipReplica>(services.GetRequiredService<MembershipReplica>);
         _lifetime = services.GetRequiredService<IHostApplicationLifetime>();
         _admission = new(services);
-        _access = new(readers, services, _admission, loggers.CreateLogger<PageAccess>());
+        _access = new(readers, services, _admission, loggers.CreateLogger<DashboardAccess>());
         var time = services.GetService<TimeProvider>() ?? TimeProvider.System;
         _queries = new(replica, time);
         _feed = new(replica, new(replica, time, loggers.CreateLogger<ClusterPoller>()));
@@ -48,9 +48,9 @@ internal sealed class OperatorsPage
         _queries.Map(group);
         group.MapGet("/api/feed", (HttpContext context, ulong? after, bool? poll) => TypedResults.ServerSentEvents(
             _feed.RunAsync(
-                PageFeed.ReadLastSeen(context.Request, after), poll is true, () => _access.HasAccess(context) && MemberChecks.StillHold(context),
+                DashboardFeed.ReadLastSeen(context.Request, after), poll is true, () => _access.HasAccess(context) && MemberChecks.StillHold(context),
                 _lifetime.ApplicationStopping, context.RequestAborted)));
-        group.WithMetadata(PagePolicy.Start).ExcludeFromDescription();
+        group.WithMetadata(DashboardPolicy.Start).ExcludeFromDescription();
         ((IEndpointConventionBuilder)group).Add(endpoint =>
         {
             if (endpoint.RequestDelegate is not { } serve) return;
@@ -74,7 +74,7 @@ internal sealed class OperatorsPage
 
     private static byte[] Read(string name)
     {
-        using var resource = typeof(OperatorsPage).Assembly.GetManifestResourceStream(Folder + name)!;
+        using var resource = typeof(DashboardRoutes).Assembly.GetManifestResourceStream(Folder + name)!;
         using var bytes = new MemoryStream();
         resource.CopyTo(bytes);
         return bytes.ToArray();
@@ -90,7 +90,7 @@ internal sealed class OperatorsPage
         {
             context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
             HttpAdmission.CloseIfUnavailable(context, Code.Unavailable);
-            await context.Response.WriteAsJsonAsync(new PageError(e.Message), PageJson.Default.PageError);
+            await context.Response.WriteAsJsonAsync(new DashboardError(e.Message), DashboardJson.Default.DashboardError);
         }
     }
 }

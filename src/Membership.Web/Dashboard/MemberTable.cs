@@ -3,7 +3,7 @@ using System.Globalization;
 using Membership.Queries;
 using Membership.State;
 
-namespace Membership.Web.Page;
+namespace Membership.Web.Dashboard;
 
 /// <summary>Selects a page of the member table. <paramref name="PeersOf"/> restricts the table to one member's peers.</summary>
 internal sealed record MemberQuery(string? Search, string? Tag, string? Status, string? Sort, bool? Descending, int? Offset, uint? PeersOf)

@@ -1,7 +1,7 @@
 using Membership.Replication;
 using Microsoft.Extensions.Logging;
 
-namespace Membership.Web.Page;
+namespace Membership.Web.Dashboard;
 
 /// <summary>Asks every replica for its status, once a second while any page is open. All pages share the result.</summary>
 /// <remarks>Thread-safe.</remarks>

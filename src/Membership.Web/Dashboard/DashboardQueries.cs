@@ -9,13 +9,13 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 
-namespace Membership.Web.Page;
+namespace Membership.Web.Dashboard;
 
 /// <summary>
 /// Answers the queries of the page. Lists are returned in parts. The answers come from this replica's state, which may be slightly older than the leader's.
 /// They contain only data that an admin may see, and never a token or its stored hash.
 /// </summary>
-internal sealed class PageQueries(Lazy<MembershipReplica> replica, TimeProvider time)
+internal sealed class DashboardQueries(Lazy<MembershipReplica> replica, TimeProvider time)
 {
     private const int PageDefault = 50;
     private const int PageMax = 200;
@@ -49,17 +49,17 @@ internal sealed class PageQueries(Lazy<MembershipReplica> replica, TimeProvider 
         foreach (var network in page.Items)
         {
             if (!Matches(network, wanted)) continue;
-            if (found.Count == max) return Json(PageJson.Default.Networks, new(found, found[^1].Id));
+            if (found.Count == max) return Json(DashboardJson.Default.Networks, new(found, found[^1].Id));
             found.Add(NetworkView.Of(network, state.Limits));
         }
 
-        return Json(PageJson.Default.Networks, new(found, page.Next?.Value));
+        return Json(DashboardJson.Default.Networks, new(found, page.Next?.Value));
     });
 
     private IResult GetNetwork(int id) => Read((viewer, state) =>
     {
         return ToId(id) is { } network && viewer.GetNetwork(network).Answer is { } answer
-            ? Json(PageJson.Default.NetworkView, NetworkView.Of(answer, state.Limits))
+            ? Json(DashboardJson.Default.NetworkView, NetworkView.Of(answer, state.Limits))
             : Results.NotFound();
     });
 
@@ -69,11 +69,11 @@ internal sealed class PageQueries(Lazy<MembershipReplica> replica, TimeProvider 
         if (node is { } wanted)
         {
             var one = viewer.GetMember(network, new(wanted));
-            return Json(PageJson.Default.Members, new(one.IsOk ? [MemberView.Of(one.Answer!, state.Limits, new(viewer))] : [], null));
+            return Json(DashboardJson.Default.Members, new(one.IsOk ? [MemberView.Of(one.Answer!, state.Limits, new(viewer))] : [], null));
         }
 
         if (viewer.ListNodes(network, Clamp(limit), ReadCursor(after)).Answer is not { } page) return Results.NotFound();
-        return Json(PageJson.Default.Members, new(page.Items.Select(member => MemberView.Of(member, state.Limits, new(viewer))), WriteCursor(page.Next)));
+        return Json(DashboardJson.Default.Members, new(page.Items.Select(member => MemberView.Of(member, state.Limits, new(viewer))), WriteCursor(page.Next)));
     });
 
     private IResult ListJoins(int id) => Read((viewer, state) =>
@@ -82,21 +82,21 @@ internal sealed class PageQueries(Lazy<MembershipReplica> replica, TimeProvider 
         var requests = viewer.ListJoinRequests(network).Answer!.Select(request => JoinRequestView.Of(request, new(viewer)));
         var removals = viewer.ListRemovals(network, limit: PageDefault).Answer!;
         var first = removals.Items.Select(removal => RemovalView.Of(network, removal, new(viewer), state));
-        return Json(PageJson.Default.JoinsView, new(keys.Select(key => JoinKeyView.Of(network, key, state)), requests, first, removals.Next is not null));
+        return Json(DashboardJson.Default.JoinsView, new(keys.Select(key => JoinKeyView.Of(network, key, state)), requests, first, removals.Next is not null));
     });
 
-    private Task<IResult> SummarizeAsync(int id, CancellationToken token) => ScanAsync(id, PageJson.Default.NetworkSummary, NetworkSummary.Of, token);
+    private Task<IResult> SummarizeAsync(int id, CancellationToken token) => ScanAsync(id, DashboardJson.Default.NetworkSummary, NetworkSummary.Of, token);
 
     private Task<IResult> ReadMemberTableAsync(
         int id, string? search, string? tag, string? status, string? sort, bool? descending, int? offset, uint? peersOf, string? anchor, int? anchorIndex,
         CancellationToken token)
     {
         var query = new MemberQuery(search, tag, status, sort, descending, offset, peersOf) { Anchor = anchor, AnchorIndex = anchorIndex ?? 0 };
-        return ScanAsync(id, PageJson.Default.MemberTableView, (state, viewer, network) => new MemberTable(state, viewer, network).Read(query), token);
+        return ScanAsync(id, DashboardJson.Default.MemberTableView, (state, viewer, network) => new MemberTable(state, viewer, network).Read(query), token);
     }
 
     private Task<IResult> ReadRemovalsAsync(int id, string? search, int? offset, CancellationToken token) =>
-        ScanAsync(id, PageJson.Default.Removals, (state, viewer, network) => RemovalTable.Read(state, viewer, network.Id, new(search), offset), token);
+        ScanAsync(id, DashboardJson.Default.Removals, (state, viewer, network) => RemovalTable.Read(state, viewer, network.Id, new(search), offset), token);
 
     private Task<IResult> ScanAsync<T>(int id, JsonTypeInfo<T> type, Func<MembershipState, Viewer, NetworkAnswer, T> read, CancellationToken token)
     {
@@ -118,7 +118,7 @@ internal sealed class PageQueries(Lazy<MembershipReplica> replica, TimeProvider 
         if (NodeId.TryParse(wanted.TrimStart('#'), out var id)) ids = ids.Prepend(id);
         var nodes = ids.Distinct().Select(one => viewer.GetNode(one).Answer).OfType<NodeAnswer>();
         var views = nodes.Select(node => NodeView.Of(node, viewer, state, Now));
-        return Json(PageJson.Default.FoundNodes, new(views, HasMore: page?.Next is not null, state.OverdueNodes().Count()));
+        return Json(DashboardJson.Default.FoundNodes, new(views, HasMore: page?.Next is not null, state.OverdueNodes().Count()));
     });
 
     private static NodeSelection SelectionOf(string search) => PublicKey.TryParse(search, out var key) ? new(key) : new(search) { Exact = false };
@@ -139,7 +139,7 @@ internal sealed class PageQueries(Lazy<MembershipReplica> replica, TimeProvider 
             break;
         }
 
-        return Json(PageJson.Default.Invites, new(invites, next?.ToString()));
+        return Json(DashboardJson.Default.Invites, new(invites, next?.ToString()));
     });
 
     // Returns a limited number of networks, starting at the cursor.
@@ -155,7 +155,7 @@ internal sealed class PageQueries(Lazy<MembershipReplica> replica, TimeProvider 
     private IResult ListAudit(
         ulong? network, ulong? node, string? action, string? actor, ulong? revision, long? since, long? until, ulong? before, int? limit) => Read((viewer, _) =>
     {
-        if (network > ushort.MaxValue || node > uint.MaxValue) return Json(PageJson.Default.Audit, new([], null));
+        if (network > ushort.MaxValue || node > uint.MaxValue) return Json(DashboardJson.Default.Audit, new([], null));
         var filter = new AuditFilter
         {
             Network = network is { } id ? new NetworkId((ushort)id) : null,
@@ -171,8 +171,8 @@ internal sealed class PageQueries(Lazy<MembershipReplica> replica, TimeProvider 
 
         // The query fails for the backbone and for node 0, which have no records.
         return viewer.GetLatestAudit(filter, Clamp(limit), before, Selects).Answer is { } page
-            ? Json(PageJson.Default.Audit, new(page.Items.Select(entry => EventView.Of(entry).With(new(viewer))), page.Next))
-            : Json(PageJson.Default.Audit, new([], null));
+            ? Json(DashboardJson.Default.Audit, new(page.Items.Select(entry => EventView.Of(entry).With(new(viewer))), page.Next))
+            : Json(DashboardJson.Default.Audit, new([], null));
     });
 
     // Serializes at once, because a view may contain lazy sequences over the borrowed state.

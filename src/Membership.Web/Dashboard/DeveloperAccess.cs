@@ -4,7 +4,7 @@ using Membership.Web.Http;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Membership.Web.Page;
+namespace Membership.Web.Dashboard;
 
 /// <summary>Recognizes the developer's own browser in a host with <c>AddDevelopmentMembership</c>.</summary>
 /// <remarks>The host has not asked for an open page, so the check is stricter than that of <see cref="PageReaders.ThisMachine"/>.</remarks>

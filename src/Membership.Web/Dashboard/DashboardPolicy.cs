@@ -4,10 +4,10 @@ using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Authorization.Infrastructure;
 using Microsoft.AspNetCore.Http;
 
-namespace Membership.Web.Page;
+namespace Membership.Web.Dashboard;
 
 /// <summary>Decides whether the host has chosen the readers of the page. A mere login for a group of routes is not such a choice.</summary>
-internal static class PagePolicy
+internal static class DashboardPolicy
 {
     /// <summary>The first metadata of the page's own route group. Earlier metadata comes from the host's groups around it.</summary>
     public static object Start { get; } = new();

@@ -6,7 +6,7 @@ using System.Text.Json.Serialization.Metadata;
 using Membership.Replication;
 using Microsoft.AspNetCore.Http;
 
-namespace Membership.Web.Page;
+namespace Membership.Web.Dashboard;
 
 /// <summary>
 /// Sends changes to an open page: <c>cluster</c> with the status of the replicas, <c>events</c> with applied events, and <c>gone</c> when events were skipped.
@@ -17,7 +17,7 @@ namespace Membership.Web.Page;
 /// <see cref="MembershipReplica.WatchAsync"/> replaces discarded events by the whole present state, which may have millions of members. A page itself requests
 /// the records that it shows, so this class only reports that events were skipped.
 /// </remarks>
-internal sealed class PageFeed(Lazy<MembershipReplica> replica, ClusterPoller pulse)
+internal sealed class DashboardFeed(Lazy<MembershipReplica> replica, ClusterPoller pulse)
 {
     private const int EventsMax = 100;
     private const int MessagesPerPoll = 5;
@@ -50,7 +50,7 @@ internal sealed class PageFeed(Lazy<MembershipReplica> replica, ClusterPoller pu
         ClusterView? shown = null;
         var from = FirstRevision(lastSeen);
         var status = replica.Value.Status;
-        if (isPoll) yield return Item(PageJson.Default.FeedSource, new(status.ClusterId, status.ReplicaId, _run), "source");
+        if (isPoll) yield return Item(DashboardJson.Default.FeedSource, new(status.ClusterId, status.ReplicaId, _run), "source");
         var messages = 0;
         do
         {
@@ -59,7 +59,7 @@ internal sealed class PageFeed(Lazy<MembershipReplica> replica, ClusterPoller pu
 
             // The check follows the read, so that a reader gets no event from after the end of its access.
             if (!hasAccess()) yield break;
-            if (latest is not null && latest != shown) yield return Item(PageJson.Default.ClusterView, shown = latest, "cluster");
+            if (latest is not null && latest != shown) yield return Item(DashboardJson.Default.ClusterView, shown = latest, "cluster");
             if (events is { } item) yield return item;
             else if (isPoll) yield break;
         }
@@ -79,7 +79,7 @@ internal sealed class PageFeed(Lazy<MembershipReplica> replica, ClusterPoller pu
             {
                 var gone = new SkippedEvents(from, first - 1);
                 from = first;
-                return Item(PageJson.Default.SkippedEvents, gone, "gone", first - 1);
+                return Item(DashboardJson.Default.SkippedEvents, gone, "gone", first - 1);
             }
 
             from = page.NextRevision;
@@ -88,7 +88,7 @@ internal sealed class PageFeed(Lazy<MembershipReplica> replica, ClusterPoller pu
             {
                 var names = new Names(new(state, Actor.Admin()));
                 var events = read.Events.Select(EventView.Of).Select(view => view.With(names));
-                return Item(PageJson.Default.NewEvents, new(events), "events", read.NextRevision - 1);
+                return Item(DashboardJson.Default.NewEvents, new(events), "events", read.NextRevision - 1);
             });
         }
         catch (ReplicaUnavailableException)

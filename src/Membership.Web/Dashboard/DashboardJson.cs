@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace Membership.Web.Page;
+namespace Membership.Web.Dashboard;
 
 /// <summary>A part of a list.</summary>
 /// <param name="Items">The items.</param>
@@ -28,7 +28,7 @@ internal sealed record SkippedEvents(ulong From, ulong To);
 internal sealed record FeedSource(string Cluster, string Replica, Guid Run);
 
 /// <summary>The reason why a query has no answer.</summary>
-internal sealed record PageError(string Error);
+internal sealed record DashboardError(string Error);
 
 /// <summary>Writes the JSON that the page's scripts need, without reflection. The application may set other options for its own JSON.</summary>
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
@@ -45,8 +45,8 @@ internal sealed record PageError(string Error);
 [JsonSerializable(typeof(NewEvents))]
 [JsonSerializable(typeof(SkippedEvents))]
 [JsonSerializable(typeof(FeedSource))]
-[JsonSerializable(typeof(PageError))]
+[JsonSerializable(typeof(DashboardError))]
 
 // The values of attributes are objects of this type, and of the simple types that the views have anyway.
 [JsonSerializable(typeof(List<object>))]
-internal sealed partial class PageJson : JsonSerializerContext;
+internal sealed partial class DashboardJson : JsonSerializerContext;

@@ -1,6 +1,6 @@
 using Membership.State;
 
-namespace Membership.Web.Page;
+namespace Membership.Web.Dashboard;
 
 /// <summary>An allocated number. <paramref name="Number"/> is null if the value was overwritten with something else, which is never shown.</summary>
 internal readonly record struct NumberView(string Name, uint? Number, bool IsOfNode);

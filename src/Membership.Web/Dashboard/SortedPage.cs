@@ -1,4 +1,4 @@
-namespace Membership.Web.Page;
+namespace Membership.Web.Dashboard;
 
 /// <summary>One page of a table.</summary>
 /// <param name="Items">The rows of this page.</param>

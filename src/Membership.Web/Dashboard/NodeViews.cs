@@ -1,7 +1,7 @@
 using Membership.Queries;
 using Membership.State;
 
-namespace Membership.Web.Page;
+namespace Membership.Web.Dashboard;
 
 /// <summary>Finds the names of nodes and networks in the present state. The name of a node is its external id.</summary>
 internal readonly record struct Names(Viewer Viewer)

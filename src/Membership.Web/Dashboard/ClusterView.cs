@@ -4,7 +4,7 @@ using Membership.Protocol.Answers;
 using Membership.Replication;
 using Membership.State;
 
-namespace Membership.Web.Page;
+namespace Membership.Web.Dashboard;
 
 /// <summary>The status of the cluster at one time.</summary>
 /// <param name="Cluster">The cluster's id.</param>

@@ -1,21 +1,21 @@
 namespace Membership.Registry.Requests;
 
 /// <summary>
-/// The turn of a mutation among the pipelined mutations of its connection. Their credentials are checked at the same time. Then each mutation waits for its
-/// turn, so that they are proposed in the order of their arrival. Earlier mutations may still have no outcome.
+/// The slot of a mutation among the pipelined mutations of its connection. Their credentials are checked at the same time. Then each mutation waits for its
+/// slot, so that they are proposed in the order of their arrival. Earlier mutations may still have no outcome.
 /// </summary>
 /// <param name="pending">The pending answers of the connection; null for <see cref="None"/>.</param>
 /// <param name="earlier">The position up to which answers belong to earlier requests.</param>
 /// <param name="begun">Completes when all earlier mutations are proposed or answered.</param>
 /// <remarks>Thread-safe. Most mutations are proposed before the next one arrives, so the task of <see cref="Passed"/> is created only on demand.</remarks>
-internal sealed class Turn(PendingResponses? pending, long earlier, Task begun)
+internal sealed class PipelineSlot(PendingResponses? pending, long earlier, Task begun)
 {
     private readonly Lock _sync = new();
     private TaskCompletionSource? _passed;
     private bool _hasPassed;
 
-    /// <summary>The turn of a request that is not pipelined. It never waits.</summary>
-    public static Turn None { get; } = new(pending: null, earlier: 0, Task.CompletedTask);
+    /// <summary>The slot of a request that is not pipelined. It never waits.</summary>
+    public static PipelineSlot None { get; } = new(pending: null, earlier: 0, Task.CompletedTask);
 
     public bool IsPipelined => pending is not null;
 

@@ -4,7 +4,7 @@ using Membership.Events;
 using Membership.Queries;
 using Membership.State;
 
-namespace Membership.Web.Page;
+namespace Membership.Web.Dashboard;
 
 /// <summary>A network with its limits.</summary>
 internal sealed record NetworkView(

@@ -1,7 +1,7 @@
 using Membership.Queries;
 using Membership.State;
 
-namespace Membership.Web.Page;
+namespace Membership.Web.Dashboard;
 
 /// <summary>A tag, or <c>*</c> for every member.</summary>
 /// <param name="Tag">The tag.</param>
