@@ -2,7 +2,7 @@ namespace Membership.Client;
 
 /// <summary>The body of an event stream. It limits the size of an event, and reports the progress of a long one.</summary>
 /// <param name="body">The response body. The caller disposes it.</param>
-/// <param name="progressed">Called after each 4 KiB of an event, which a proxy's keep-alive comments don't reach in time.</param>
+/// <param name="progressed">Called after each 4 KiB of an event. A proxy's keep-alive comments are too small to reach that before the stream times out.</param>
 internal sealed class EventBody(Stream body, Action progressed) : Stream
 {
     private const int ProgressBytes = 4096;

@@ -52,7 +52,7 @@ internal static class FailureTable
 
     private static Meaning MeaningOf(Exception failure) => failure switch
     {
-        // A code that this release does not know may be a gateway's.
+        // An error code that this release does not know may come from a gateway instead of a host.
         MembershipRequestException { Code: null } => Meaning.Lasting | Meaning.BadPath,
         MembershipRequestException { Code: { } code } => MeaningOf(code),
 

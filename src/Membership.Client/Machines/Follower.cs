@@ -9,7 +9,7 @@ internal sealed class Follower(MachineClientOptions options, HostRoutes routes, 
 {
     private readonly SemaphoreSlim _enrolling = new(1, 1);
 
-    // The pages of an unfinished list, with the period and the cursor that they build on. A slow link would otherwise lose them with each broken stream.
+    // The pages of an incomplete peer list, and the period and cursor that they build on. Otherwise a slow link would start over after each broken stream.
     private (PeerPages List, object Period, string? Cursor)? _unfinished;
 
     /// <summary>Returns when no enrolment is under way. After a logout has begun, none starts.</summary>
@@ -25,7 +25,9 @@ internal sealed class Follower(MachineClientOptions options, HostRoutes routes, 
         await (start.HasNode && routes.CanFollow(start.State) ? StreamAsync(start, succeeded) : JoinAsync(start, succeeded)).ConfigureAwait(false);
     }
 
-    /// <summary>Enrols a member again. The stream tells whether it still is one, so a rejected key does no harm.</summary>
+    /// <summary>
+    /// Enrols a member again, to apply its join key. A rejected key does no harm, because only the peer stream decides if it is still a member.
+    /// </summary>
     public async Task PresentKeyAsync(Action succeeded)
     {
         if (!IsKeyDue(stage.Value)) succeeded();
@@ -46,7 +48,7 @@ internal sealed class Follower(MachineClientOptions options, HostRoutes routes, 
     private bool IsKeyDue(MachineStage now) =>
         now is { JoinKey: JoinKeyStep.Due, HasNode: true } && options.JoinKey is not null && !now.IsSuspendedIn(routes.NetworkOfKey);
 
-    // A machine whose key is rejected may still be a member: it waits, is suspended, or an admin has added it. Only its stream can tell.
+    // A machine whose key is rejected may still be a member: it awaits approval, is suspended, or an admin has added it. Only its stream can tell.
     private async Task JoinAsync(MachineStage start, Action succeeded)
     {
         MembershipRequestException? denial = null;
@@ -105,7 +107,7 @@ internal sealed class Follower(MachineClientOptions options, HostRoutes routes, 
         }
     }
 
-    // It returns when another task has ended the access, has enrolled the machine in another network, or has moved it to another host.
+    // Returns when another task finds that the machine has lost its access, has enrolled the machine in another network, or has moved it to another host.
     private async Task StreamAsync(MachineStage start, Action succeeded)
     {
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);

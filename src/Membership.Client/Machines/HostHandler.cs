@@ -130,7 +130,7 @@ internal sealed class HostHandler : DelegatingHandler
         }
         catch (Exception e) when (e is HttpRequestException or OperationCanceledException)
         {
-            // A handler cannot tell the timeout of its HttpClient from a cancellation. So only the client's own requests judge the connection.
+            // A handler cannot tell the timeout of its HttpClient from a cancellation. So only MachineClient's own requests mark a connection as bad.
             Leave(host);
             throw;
         }

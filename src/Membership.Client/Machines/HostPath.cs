@@ -3,16 +3,16 @@ using System.Net.Sockets;
 
 namespace Membership.Client;
 
-/// <summary>The way to one host. After a connection has proved useless, requests take a new one, to the name's next address. Thread-safe.</summary>
+/// <summary>Routes requests to one host. After a connection has failed, they use a new one, to the next IP address of the host's name. Thread-safe.</summary>
 /// <remarks>It only changes requests, so it works with any handler, whose connections the client can neither see nor close.</remarks>
 internal sealed class HostPath(Uri url, MachineClientOptions options)
 {
-    // .NET closes an unused connection after a minute.
+    // How long requests avoid a bad pooled connection. That is enough for .NET to close it, which it does after an idle minute.
     private static readonly TimeSpan AvoidedFor = TimeSpan.FromMinutes(2);
 
     private const int OverloadsMax = 3;
 
-    // The rest of a request's timeout must suffice to reach the host by its name.
+    // The DNS lookup must leave enough of the request's timeout to fall back on connecting by name.
     private static readonly TimeSpan LookUpMax = TimeSpan.FromSeconds(5);
     private static readonly HttpRequestOptionsKey<int> Choice = new("Membership.AddressChoice");
 
@@ -42,7 +42,7 @@ internal sealed class HostPath(Uri url, MachineClientOptions options)
             // A request that was still waiting for a former address says nothing about the present one.
             if (!request.Options.TryGetValue(Choice, out var choice) || choice != _choices) return;
 
-            // With a chosen address, the handler has no other one to fall back on.
+            // When the URL has an IP address, the handler cannot fall back on another one, so even a failure to connect counts against it.
             var blamesAddress = _address is null ? failure.Means(Meaning.BadAddress) : !failure.Means(Meaning.Routine);
             _needsAddress |= url.HostNameType is UriHostNameType.Dns && blamesAddress;
         }
@@ -57,7 +57,7 @@ internal sealed class HostPath(Uri url, MachineClientOptions options)
             if (addresses is not null && _needsAddress) ChooseAddress(addresses);
             request.Options.Set(Choice, _choices);
 
-            // HTTP/2 would reuse the pooled connection.
+            // Use HTTP/1.1 for a while, because HTTP/2 would reuse the bad pooled connection.
             var avoidsPool = _distrustedAt is { } since && options.TimeProvider.GetElapsedTime(since) < AvoidedFor;
             if (avoidsPool && request.VersionPolicy == HttpVersionPolicy.RequestVersionOrLower)
                 (request.Version, request.Headers.ConnectionClose) = (HttpVersion.Version11, true);
@@ -69,7 +69,8 @@ internal sealed class HostPath(Uri url, MachineClientOptions options)
         }
     }
 
-    // The name itself stands for the first address, which the handler tries first, for longer than a request waits.
+    // Skips the first address, because connecting by name (a null address) covers it. The handler tries that address first, and if it is unreachable, the
+    // request times out before the handler tries the next.
     private void ChooseAddress(IPAddress[] addresses)
     {
         _needsAddress = false;
@@ -78,7 +79,7 @@ internal sealed class HostPath(Uri url, MachineClientOptions options)
         if (_address is null) _tried.Clear();
     }
 
-    // A name may be known only to a proxy, and the name servers may be out of reach.
+    // A failed lookup is not an error: only a proxy may be able to resolve the name, or the DNS servers may be unreachable.
     private async Task<IPAddress[]> ResolveAsync(CancellationToken cancel)
     {
         try

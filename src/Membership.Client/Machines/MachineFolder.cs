@@ -36,7 +36,9 @@ internal sealed class MachineFolder : IDisposable
 
     public NodeKey CreateNextKey() => CreateKey(this[NextKey]);
 
-    /// <summary>Makes the next key the only one. The state moves first, because the next start accepts a state of either key.</summary>
+    /// <summary>
+    /// Makes the next key the only one. The state file is rewritten first, because after a crash the next start accepts a state of either key.
+    /// </summary>
     public void PromoteNextKey(PublicKey next)
     {
         State.MoveTo(next);
@@ -44,7 +46,9 @@ internal sealed class MachineFolder : IDisposable
     }
 
     /// <summary>Returns the stage in which an earlier logout has left the machine; null if it may connect.</summary>
-    /// <remarks>A logout bars only its own join key. Another key is a new decision, and without one the client cannot enrol anyway.</remarks>
+    /// <remarks>
+    /// A logout blocks only the join key in use at the time. A different key is a deliberate rejoin, and without a key the client cannot enrol anyway.
+    /// </remarks>
     public MachineStage? ReadLogout(string? joinKey)
     {
         if (File.Exists(this[Leaving]))
@@ -55,13 +59,13 @@ internal sealed class MachineFolder : IDisposable
 
         if (joinKey is null || !File.Exists(this[Left])) return null;
 
-        // A logout empties the state. So a machine with a list has been admitted again since, without a join key.
+        // A logout empties the state. So a machine with a saved peer list has been admitted again since, without a join key.
         if (HasMark(Left, joinKey) && State.Saved.Cursor is null) return new(new() { Status = MachineStatus.Left });
         File.Delete(this[Left]);
         return null;
     }
 
-    /// <summary>Notes the agent's join key. A logout bars it even in a run without one, such as a command that a person starts by hand.</summary>
+    /// <summary>Stores a hash of the agent's join key, so that a logout blocks it even from a run without the key, such as a manual command.</summary>
     public void NoteJoinKey(string joinKey)
     {
         if (!HasMark(Joined, joinKey)) DurableFile.Replace(this[Joined], MarkOf(joinKey), isPrivate: true);
@@ -141,7 +145,7 @@ internal sealed class MachineFolder : IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The key is a read-only mount or belongs to another account, whose choice stands.
+            // The key file is on a read-only mount or belongs to another account, so its permissions stay as they are.
         }
     }
 

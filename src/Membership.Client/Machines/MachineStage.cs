@@ -64,7 +64,7 @@ internal sealed record MachineStage(MachineState State)
         return state.Cursor is null ? new(state) : new MachineStage(state).WithNode();
     }
 
-    /// <summary>Returns true when the own record says that an enrolment in this network would be rejected.</summary>
+    /// <summary>Returns true when the machine's own record says that an enrolment in this network would be rejected.</summary>
     public bool IsSuspendedIn(NetworkId? network) => State.Networks.Any(own => own.Network == network && own.IsSuspended);
 
     /// <summary>Adopts a host's response. A new join key can lead to another network, which a route may name.</summary>
@@ -77,7 +77,9 @@ internal sealed record MachineStage(MachineState State)
         return (HasNode ? next : next.With(Following, failure: null)).With(Renewing, failure: null);
     }
 
-    /// <summary>Records that an enrolment was rejected. The host's steps have not run, so the key stays to be presented.</summary>
+    /// <summary>
+    /// Records a rejected enrolment. If the machine is suspended or awaits approval, the host's steps have not run, so the join key stays due.
+    /// </summary>
     public MachineStage Denied(MembershipRequestException denial)
     {
         if (HasNode) return this;
@@ -101,7 +103,7 @@ internal sealed record MachineStage(MachineState State)
         return next.With(Following, failure: null);
     }
 
-    /// <summary>Draws the consequences from a failed stream, or from a rejected signer.</summary>
+    /// <summary>Returns the stage after a failed stream, or after the registry has rejected the signing key.</summary>
     public MachineStage Rejected(Exception failure) => failure switch
     {
         MembershipRequestException { Code: Code.WrongCluster } => JoinKey is JoinKeyStep.Due ? this with { JoinKey = JoinKeyStep.Unconfirmed } : this,
@@ -114,7 +116,7 @@ internal sealed record MachineStage(MachineState State)
         // Whatever has responded in place of the host may also have swallowed a published value.
         _ when failure.Means(Meaning.FalseSuccess) => this with { Generation = Generation + 1 },
 
-        // A new join key may be what the route's policy needs.
+        // The route's authorization policy may require something that a new join key grants, so present the key.
         _ => failure.Means(Meaning.Lasting) ? Confirmed() : this,
     };
 

@@ -67,7 +67,7 @@ internal sealed class MachineTasks
         }).ConfigureAwait(false);
     }
 
-    // While the machine has no node, only its enrolment matters.
+    // While the machine has no node, the application sees no failures of the tasks that need one.
     private static bool HasNode(MachineStage now) => now.HasNode;
 
     // After a deployment, the host that was restarted last would otherwise stay without machines.
@@ -96,7 +96,7 @@ internal sealed class MachineTasks
         await WaitUntilDueAsync().ConfigureAwait(false);
         var now = await _stage.WaitAsync(HasNode, _stop).ConfigureAwait(false);
 
-        // Noted first, so that a request for another renewal is not lost while this one is under way.
+        // Set RenewedAt before sending, so that another task can reset it meanwhile to request a further renewal.
         var sentAt = Time.GetTimestamp();
         _stage.Update(next => next with { RenewedAt = sentAt });
         try
@@ -113,7 +113,7 @@ internal sealed class MachineTasks
         succeeded();
     }
 
-    // Each page of the stream has the lifetime. So a lease that an admin has just shortened is known within 10 s, well before its first 30 s are over.
+    // Each page of the peer stream carries the lease's TTL. So if an admin shortens it, the machine knows within 10 s, well inside the minimum TTL of 30 s.
     private async Task WaitUntilDueAsync()
     {
         var share = 1 - (JitterMax * Random.Shared.NextDouble());
@@ -172,7 +172,7 @@ internal sealed class MachineTasks
         succeeded();
     }
 
-    // An idle stream changes only the cursor, and an older one costs at most a new list.
+    // A change of the cursor alone, as on an idle stream, is not saved. At worst, resuming from an older cursor downloads the whole peer list again.
     private async Task SaveAsync(Action succeeded)
     {
         var file = _folder!.State;

@@ -5,7 +5,7 @@ using Membership.Protocol.Machines;
 
 namespace Membership.Client;
 
-/// <summary>Builds a machine's list and own record from the pages of a stream, or of several that continue one another. Not thread-safe.</summary>
+/// <summary>Builds a machine's peer list and its own record from the pages of a peer stream, even across reconnects. Not thread-safe.</summary>
 internal sealed class PeerPages(MachineState start, Func<JsonElement, NodeId> idOf)
 {
     /// <summary>Has the peers, the own record and the cursor.</summary>

@@ -9,10 +9,11 @@ internal sealed partial class Retries(MachineClientOptions options, Watched<Mach
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(8);
 
-    // A proxy's maintenance page may ask for hours.
+    // Caps Retry-After, because a proxy's maintenance page may ask for hours.
     private static readonly TimeSpan RetryAfterMax = TimeSpan.FromMinutes(1);
 
-    // Kicked machines keep running, and must not load the hosts more than members do. But without a join key, a person may be waiting after signing in.
+    // Kicked machines keep running, and must not load the hosts more than members do. Without a join key the pause is shorter, because a person who has just
+    // signed in to admit the machine may be waiting.
     private TimeSpan DeniedPauseMax => options.JoinKey is null ? TimeSpan.FromSeconds(30) : TimeSpan.FromMinutes(3);
 
     [LoggerMessage(401, LogLevel.Warning, "The join key was rejected. The machine stays a member on its former terms: {Problem}")]
@@ -21,7 +22,7 @@ internal sealed partial class Retries(MachineClientOptions options, Watched<Mach
     [LoggerMessage(402, LogLevel.Warning, "The saved state {File} is damaged or belongs to another key. The machine starts without it.")]
     public static partial void LogDiscardedState(ILogger logger, string file);
 
-    /// <summary>A logger can fail, for example on a full disk. There is nowhere to report that.</summary>
+    /// <summary>Logs, and ignores the logger's exceptions, such as on a full disk, because there is nowhere to report them.</summary>
     public static void Log(ILogger? logger, Action<ILogger> write)
     {
         try

@@ -41,7 +41,7 @@ internal sealed class SignedCalls(MachineKeys keys, HostRoutes routes, Watched<M
     public void UpdateFor(MachineStage sender, Func<MachineStage, MachineStage> change) =>
         stage.Update(now => now.Period == sender.Period ? change(now) : now);
 
-    // A machine that has no node keeps its old key. With a new one, it would escape its removal.
+    // Adopts the next key only if the registry knows it. A removal blocks the old key, so a removed machine could otherwise enrol with the new one.
     private async Task<bool> IsReplacedAsync(NodeKey rejected)
     {
         if (keys.Next is not { } next || next == rejected || keys.Current != rejected) return keys.Current != rejected;

@@ -6,10 +6,10 @@ using Membership.Client.Storage;
 
 namespace Membership.Client;
 
-/// <summary>Stores a machine's state as a whole one and the changes since, so that a save costs only as much as its change. Thread-safe.</summary>
+/// <summary>Stores a machine's state as a snapshot followed by changes, so that a save costs only as much as its change. Thread-safe.</summary>
 /// <remarks>
-/// A record is its length (4 bytes), a hash (8 bytes) and a <see cref="SavedChange"/> as JSON. The hash covers the record before it, and the first covers the
-/// machine's public key. The file is replaced atomically at the first save of a run, and when its changes outgrow the whole state.
+/// A record is its length (4 bytes), a hash (8 bytes) and a <see cref="SavedChange"/> as JSON. Each hash is seeded with the previous record's, and the first
+/// with the machine's public key. The file is replaced atomically at the first save of a run, and when the changes outgrow the snapshot.
 /// </remarks>
 internal sealed class StateFile(string file)
 {
@@ -58,7 +58,7 @@ internal sealed class StateFile(string file)
         }
     }
 
-    /// <summary>Gives the state to another key.</summary>
+    /// <summary>Rewrites the file so that its hashes match another key.</summary>
     public void MoveTo(PublicKey key)
     {
         lock (_sync)

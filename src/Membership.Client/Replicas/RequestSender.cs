@@ -25,7 +25,7 @@ internal sealed class RequestSender(ReplicaSelector replicas, MembershipClientOp
         SendAsync(next, slot: null, Attempts.OfQuery, limit, isAboutReplica, cancel);
 
     /// <param name="next">Returns the request for the next attempt, which uses the given link.</param>
-    /// <param name="slot">The place of a mutation among those of its client; null for a request that needs no order.</param>
+    /// <param name="slot">A mutation's position in its client's send order; null for a request that needs no order.</param>
     /// <param name="attempts">The attempts of earlier calls.</param>
     /// <param name="limit">The time for all attempts together.</param>
     /// <param name="isAboutReplica">Whether the answer is about the replica that sends it.</param>

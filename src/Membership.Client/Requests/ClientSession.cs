@@ -48,7 +48,7 @@ internal sealed class ClientSession(ulong client, int outcomesKept, bool keepsOr
         return WaitAsync(caller, waiter, slot, window.Progress, timeout, cancel);
     }
 
-    /// <summary>Marks an old request as open again before it is repeated.</summary>
+    /// <summary>Marks an old request as open again before it is retried.</summary>
     public void Reopen(in RequestStamp request)
     {
         lock (_gate) WindowOf(request.Caller).Reopen(request.Id.Sequence);
@@ -143,7 +143,7 @@ internal readonly record struct RequestStamp(RequestId Id, ulong? Settled)
     /// <summary>True if the window stayed full. The request must not be sent now, but has an id so that its caller can retry it like any other.</summary>
     public bool HasTimedOut { get; init; }
 
-    /// <summary>The place of the mutation among those of its client; null when they may take effect in any order.</summary>
+    /// <summary>The mutation's position in its client's send order; null when mutations may take effect in any order.</summary>
     public SendSlot? Slot { get; init; }
 
     /// <summary>True when a mutation with a token must not contain its time of issue.</summary>

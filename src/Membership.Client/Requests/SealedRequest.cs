@@ -13,7 +13,7 @@ internal sealed class SealedRequest : PreparedRequest
     private bool _isTraced;
 
     /// <param name="command">The command.</param>
-    /// <param name="stamp">The id and the slot of a mutation; null for a query.</param>
+    /// <param name="stamp">The id and the send order of a mutation; null for a query.</param>
     /// <param name="content">The JSON of the request.</param>
     /// <exception cref="ArgumentException">The content is too long for a frame.</exception>
     public SealedRequest(CommandDefinition command, RequestStamp? stamp, ReadOnlySpan<byte> content)
@@ -23,16 +23,16 @@ internal sealed class SealedRequest : PreparedRequest
         Slot = stamp?.Slot;
         Call = (ulong)Interlocked.Increment(ref _lastCall);
 
-        // A watch has its own connection, so its answers need no number. Without one, the replica can send the same bytes to all watchers of the same events.
+        // A watch has its own connection, so its responses need no number. Without one, the replica can send the same bytes to all watchers of the same events.
         Frame = command.Order == CommandOrder.Waiting ? Protocol.Frames.Frame.Of(content, []) : FrameOf(content, Call, isInAnyOrder: stamp is { Slot: null });
     }
 
     public CommandDefinition Command { get; }
 
-    /// <summary>The place of a mutation among those of its client; null for a request that needs no order.</summary>
+    /// <summary>A mutation's position in its client's send order; null for a request that needs no order.</summary>
     public SendSlot? Slot { get; }
 
-    /// <summary>The number of the request, which the answer repeats. So the replica can answer the requests of a connection in any order.</summary>
+    /// <summary>The number of the request, which the response echoes. So the replica can answer the requests of a connection in any order.</summary>
     public ulong Call { get; }
 
     public ReadOnlyMemory<byte> Frame { get; private set; }
@@ -45,7 +45,7 @@ internal sealed class SealedRequest : PreparedRequest
 
     public override TimeSpan TransferTime => TimeToTransfer(Frame.Length + BytesIntroduced);
 
-    /// <summary>The size of the large request that this small request introduces; 0 for other requests. Both requests have the same time limit.</summary>
+    /// <summary>The size of the large request that this small request introduces; 0 for other requests. Both requests have the same timeout.</summary>
     public int BytesIntroduced { get; set; }
 
     /// <summary>True when the request contains a token in plain text.</summary>

@@ -1,9 +1,9 @@
 namespace Membership.Client;
 
 /// <summary>
-/// The place of a mutation among the mutations of a client. A mutation is written to a connection only after all earlier ones were written or have ended.
+/// A mutation's position in its client's send order. A mutation is written to a connection only after all earlier ones were written or have ended.
 /// </summary>
-/// <param name="earlier">Completes when all earlier mutations have passed their slots.</param>
+/// <param name="earlier">Completes when all earlier mutations were written or have ended.</param>
 /// <remarks>Thread-safe.</remarks>
 internal sealed class SendSlot(Task earlier)
 {

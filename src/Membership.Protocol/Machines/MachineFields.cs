@@ -15,7 +15,7 @@ internal static class MachineFields
     // The field of a page with the machine's own record.
     public const string Machine = "machine";
 
-    // A peer, and the own record.
+    // A peer, and the machine's own record.
     public const string Node = "node";
     public const string PublicKey = "public_key";
     public const string Networks = "networks";
@@ -28,7 +28,7 @@ internal static class MachineFields
     public const string Tags = "tags";
     public const string Address = "address";
 
-    // The further fields of such an item in the own record.
+    // The further fields of such an item in the machine's own record.
     public const string Name = "name";
     public const string AddressRange = "address_range";
     public const string ExpiresAt = "expires_at";

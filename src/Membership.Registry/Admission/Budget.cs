@@ -12,7 +12,7 @@ internal sealed class Budget(double perSecond, double burst, TimeProvider time, 
 {
     private const int BucketsKept = 1_024;
 
-    // An entry of this age is not late. Otherwise the time that it takes to commit would pay for each small cost.
+    // A log entry younger than this is charged in full. Otherwise the refill during its commit would cancel out every small cost.
     private static readonly TimeSpan Prompt = TimeSpan.FromSeconds(10);
 
     private readonly Lock _sync = new();
@@ -37,7 +37,7 @@ internal sealed class Budget(double perSecond, double burst, TimeProvider time, 
         }
     }
 
-    /// <summary>Charges the part of an earlier cost that time has not paid since. A replica that catches up must not charge an hour at once.</summary>
+    /// <summary>Charges a past cost, minus the refill since then. A replica that catches up must not charge an hour's costs at once.</summary>
     public void ChargeLate(Payer payer, double cost, TimeSpan age) => Charge(payer, age < Prompt ? cost : Math.Max(0, cost - (age.TotalSeconds * perSecond)));
 
     /// <summary>Takes a cost in any case, and returns the time until the debt is paid. A negative cost is a refund.</summary>

@@ -6,7 +6,7 @@ using Membership.State;
 
 namespace Membership.Registry.Admission;
 
-/// <summary>The budgets of remote callers, as the options of the endpoint define them. All entrances of a replica use one instance.</summary>
+/// <summary>The budgets of remote callers, as the options of the endpoint define them. All entry points of a replica use one instance.</summary>
 /// <remarks>Every replica charges the work of the entries that it applies, so a caller gains nothing from using several replicas. Thread-safe.</remarks>
 internal sealed class Budgets : IDisposable
 {
@@ -24,7 +24,7 @@ internal sealed class Budgets : IDisposable
         Enrolments = new(options.NodeMutationsPerSecond, (double)EnrolmentsPerChange * options.NodeMutationsBurst, time);
         Work = new(perSecond, burst, time);
 
-        // A host that has raised the burst of work keeps what it has allowed.
+        // The burst of trail records scales with the work burst, so that it does not cancel out a host's higher setting.
         var records = (replica?.Limits ?? Limits.Production).AuditRecordsMax / (Share.Parts + 1.0);
         Trail = new(Math.Max(perSecond, options.NodeMutationsPerSecond), records * Math.Max(1, (double)burst / WireOptions.UsualWorkBurst), time);
         Refusals = new(RefusalsPerSecond, RefusalsBurst, time);

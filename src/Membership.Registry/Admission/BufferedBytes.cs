@@ -5,7 +5,7 @@ using Membership.Registry.Wire;
 
 namespace Membership.Registry.Admission;
 
-/// <summary>Limits the memory that requests and answers of all clients use together, and gives each caller its <see cref="Share"/> of it.</summary>
+/// <summary>Limits the memory that the requests and responses of all clients use together, and gives each caller its <see cref="Share"/> of it.</summary>
 /// <param name="max">The limit in bytes.</param>
 /// <param name="report">Logs that a client has reached the limit.</param>
 /// <remarks>Thread-safe.</remarks>
@@ -15,14 +15,14 @@ internal sealed class BufferedBytes(long max, LimitReached report)
     private readonly LimitReached _report = report;
     private readonly Dictionary<Payer, HashSet<Account>> _accounts = [];
 
-    // The largest frame must not keep its caller's next requests out.
+    // The minimum share exceeds the largest frame if memory allows, so that one such frame does not block its caller's next requests.
     private readonly long _shareMin = Math.Min(Frame.BytesMax + (64 << 10), max / 3);
     private long _count;
 
     /// <summary>The present use in bytes.</summary>
     public long Count => Interlocked.Read(ref _count);
 
-    // Strangers leave half of the memory to the other callers, and these leave an eighth to admins.
+    // Unauthenticated callers are rejected once half of the memory is in use, and the last eighth is reserved for admins.
     private long LimitOf(Payer? caller) => caller switch { null => max / 2, { IsAdmin: true } => max, _ => max - (max / 8) };
 
     // The accounts are summed only while all callers together hold more than one share.
@@ -57,19 +57,21 @@ internal sealed class BufferedBytes(long max, LimitReached report)
         /// <summary>The client's address.</summary>
         public IPAddress? Address => address;
 
-        /// <summary>Logs that a request or an answer of the client had no room.</summary>
+        /// <summary>Logs that a request or a response of the client exceeded the memory budget.</summary>
         public void ReportRefusal() => all._report(nameof(WireOptions.UnansweredBytesMax), address);
 
-        /// <summary>Counts further bytes. Returns false, and does not count them, if the sum would exceed the limit or the caller has its share.</summary>
+        /// <summary>
+        /// Counts further bytes. Returns false, and does not count them, if the sum would exceed the limit or the caller has used up its share.
+        /// </summary>
         /// <param name="bytes">The number of bytes.</param>
         /// <param name="ofThisRequest">The counted bytes of the same request. They never stop it, so that a request can be larger than a share.</param>
         /// <param name="caller">The caller of the connection; null until it has shown a valid credential.</param>
         public bool TryAdd(long bytes, long ofThisRequest, Payer? caller) => HasShare(caller, ofThisRequest) && TryCount(bytes, all.LimitOf(caller));
 
-        /// <summary>Counts an answer, unless the sum or the share is exceeded already. So the sum exceeds the limit by at most one answer.</summary>
+        /// <summary>Counts a response, unless the limit or the share is exceeded already. So the sum exceeds the limit by at most one response.</summary>
         public bool TryAddAnswer(long bytes, Payer? caller) => HasShare(caller, ofThisRequest: 0) && TryCount(bytes, all.LimitOf(caller) + bytes);
 
-        /// <summary>Counts bytes that cannot be refused, and returns the sum of all clients.</summary>
+        /// <summary>Counts bytes that cannot be rejected, and returns the sum of all clients.</summary>
         public long Add(long bytes)
         {
             Interlocked.Add(ref _held, bytes);

@@ -4,13 +4,13 @@ using Membership.Replication;
 
 namespace Membership.Registry.Admission;
 
-/// <summary>Decides which requests and answers need room in <see cref="BufferedBytes"/>, alike for TCP and HTTP.</summary>
+/// <summary>Decides which requests and responses must fit in the budget of <see cref="BufferedBytes"/>, alike for TCP and HTTP.</summary>
 internal static class Buffering
 {
-    // A connection may always have one request and answer up to this size. So clients that fill the memory cannot keep an admin from showing a token.
+    // A connection may always have one request and response up to this size. So clients that fill the memory cannot keep an admin from authenticating.
     private const int SmallBytes = 4096;
 
-    /// <summary>Counts further bytes of a request. Returns false, and does not count them, when there is no room.</summary>
+    /// <summary>Counts further bytes of a request. Returns false, and does not count them, when the memory budget is exhausted.</summary>
     /// <param name="account">The account of the connection.</param>
     /// <param name="held">The bytes of the request that are counted already.</param>
     /// <param name="received">The bytes of the request that have arrived.</param>
@@ -24,7 +24,7 @@ internal static class Buffering
     }
 
     /// <summary>
-    /// Counts an answer, and returns it. A large answer to a query is replaced by <see cref="Code.Overloaded"/> while the memory is used up. The caller must
+    /// Counts a response, and returns it. A large response to a query is replaced by <see cref="Code.Overloaded"/> while the memory is used up. The caller must
     /// release the bytes of the result.
     /// </summary>
     public static RegistryAnswer HoldAnswer(this BufferedBytes.Account account, in ReadRequest request, RegistryAnswer answer, Payer? caller)

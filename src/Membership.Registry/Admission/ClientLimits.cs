@@ -5,7 +5,9 @@ using Membership.Replication;
 
 namespace Membership.Registry.Admission;
 
-/// <summary>The limits that the TCP endpoint, the commands over HTTP and the page share. Each of them asks this class, so that they decide alike.</summary>
+/// <summary>
+/// The limits that the TCP endpoint, the commands over HTTP and the dashboard share. Each of them asks this class, so that they decide alike.
+/// </summary>
 /// <param name="options">The limits.</param>
 /// <param name="time">The clock.</param>
 /// <param name="report">Logs that a client has reached a limit.</param>
@@ -26,7 +28,7 @@ internal sealed class ClientLimits(WireOptions options, TimeProvider time, Limit
     /// <summary>Limits the memory of all clients.</summary>
     public BufferedBytes Buffers { get; } = new(options.UnansweredBytesMax, report);
 
-    /// <summary>The budgets from which the gate takes the costs of requests.</summary>
+    /// <summary>The budgets from which <see cref="Gate"/> takes the costs of requests.</summary>
     public Budgets Budgets { get; } = shared ?? new(options, time, replica, report);
 
     /// <summary>The budgets, unless they are those of the handlers.</summary>

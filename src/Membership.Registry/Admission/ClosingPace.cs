@@ -1,6 +1,8 @@
 namespace Membership.Registry.Admission;
 
-/// <summary>Limits how many new connections a host closes because it cannot serve. Without a majority, each retry would otherwise cost a handshake.</summary>
+/// <summary>
+/// Limits how many new connections a host closes because it cannot serve. While the cluster has no quorum, each client retry would otherwise cost a handshake.
+/// </summary>
 /// <remarks>Thread-safe.</remarks>
 internal sealed class ClosingPace(TimeProvider time)
 {

@@ -8,7 +8,7 @@ namespace Membership.Registry.Admission;
 /// <param name="handshakes">The queue in which the endpoint's connections wait.</param>
 internal sealed class ConnectionAdmission(SourceLimits limits, HandshakeQueue handshakes)
 {
-    /// <summary>The reason for aborting a connection that has no place.</summary>
+    /// <summary>The reason for aborting a connection that exceeds the limits.</summary>
     public const string TooMany = "There are too many connections.";
 
     public const string WaitedTooLong = "The connection has waited too long for its turn.";
@@ -28,7 +28,7 @@ internal sealed class ConnectionAdmission(SourceLimits limits, HandshakeQueue ha
     /// <summary>Runs a connection within the limits. Its <see cref="ConnectionLease"/> is among its features meanwhile.</summary>
     /// <param name="connection">The new connection.</param>
     /// <param name="serve">Performs the handshake, and serves the requests.</param>
-    /// <param name="reject">Ends a connection for which not even the <see cref="HealthReserve"/> has a place.</param>
+    /// <param name="reject">Closes a connection that exceeds the limits, and does not fit in the <see cref="HealthReserve"/> either.</param>
     public async Task AdmitAsync(ConnectionContext connection, ConnectionDelegate serve, ConnectionDelegate reject)
     {
         if (!limits.TryConnect(AddressOf(connection), out var lease, () => connection.Abort(new(Evicted)), mayUseReserve: true))

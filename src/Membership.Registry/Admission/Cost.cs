@@ -2,8 +2,8 @@ using Membership.Protocol.Requests;
 
 namespace Membership.Registry.Admission;
 
-/// <summary>The table of costs: what a request pays at the gate. The state machine reports the work and the records afterwards.</summary>
-/// <remarks>Source: reference/limits.md, the gate.</remarks>
+/// <summary>What a request is charged at the <see cref="Gate"/>. The state machine reports its work and trail records afterwards.</summary>
+/// <remarks>Source: "Rate limits" in reference/limits.md.</remarks>
 internal readonly record struct Cost
 {
     /// <summary>The units of <see cref="Budgets.Changes"/>.</summary>
@@ -30,10 +30,10 @@ internal readonly record struct Cost
     /// <summary>The cost of a signed request at a route of the host.</summary>
     public static Cost OfRoute => new() { Changes = 1 };
 
-    /// <summary>The cost of an enrolment for the machine, at every entrance.</summary>
+    /// <summary>The cost of an enrolment for the machine, at every entry point.</summary>
     public static Cost OfEnrolment => new() { Enrols = true, Guesses = true };
 
-    /// <summary>Returns the cost of a mutation or a dry run. Anyone can repeat a legacy signature, so it puts no work on the node's account.</summary>
+    /// <summary>Returns the cost of a mutation or a dry run. Anyone can replay a legacy signature, so the node's work budget does not apply to it.</summary>
     public static Cost Of(MutationCommand command, Actor caller, bool isLegacy) => (caller.Kind, command.Mutation) switch
     {
         (ActorKind.Node, RenewNode { IsAnnotated: false }) => new() { Changes = 1, Renews = true },
@@ -48,10 +48,10 @@ internal readonly record struct Cost
         _ => default,
     };
 
-    /// <summary>Returns the units of <see cref="Budgets.Refusals"/> for an answer: 0 unless the request was refused for a fault of its sender.</summary>
+    /// <summary>Returns the units of <see cref="Budgets.Refusals"/> for a response: 0 unless its code counts against the sender.</summary>
     public static int OfAnswer(Code code, Request? request, int bytes) =>
         code.Row().IsCharged ? Math.Max(1, (request?.Command as MutationCommand)?.Steps.Count ?? 0) + (bytes >> 10) : 0;
 
-    /// <summary>Returns the units of <see cref="Budgets.Refusals"/> for a request without room in memory, whose bytes must be discarded.</summary>
+    /// <summary>Returns the units of <see cref="Budgets.Refusals"/> for a request that exceeds the memory budget, whose bytes must be discarded.</summary>
     public static int OfDiscarded(int bytes) => 1 + (bytes >> 10);
 }

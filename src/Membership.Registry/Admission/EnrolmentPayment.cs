@@ -13,8 +13,8 @@ internal sealed class EnrolmentPayment(Gate gate, PublicKey machine, RequestSour
 
     private TokenChecks Checks => gate.Budgets.Value.Tokens;
 
-    /// <summary>Passes the gate, unless an earlier try has.</summary>
-    /// <exception cref="MembershipRequestException">The gate has refused the request.</exception>
+    /// <summary>Charges the enrolment to the rate limits, unless an earlier try has.</summary>
+    /// <exception cref="MembershipRequestException">A rate limit has rejected the request.</exception>
     public async Task PayAsync(CancellationToken token)
     {
         await _paying.WaitAsync(token).ConfigureAwait(false);

@@ -8,7 +8,7 @@ using Membership.Replication;
 
 namespace Membership.Registry.Admission;
 
-/// <summary>Lets a request pass, lets it wait, or refuses it. Every change passes the gate between its authentication and its proposal.</summary>
+/// <summary>Admission control: admits, delays or rejects a request. Every mutation passes through it between its authentication and its proposal.</summary>
 /// <remarks>Source: the reference page on limits. Thread-safe.</remarks>
 internal sealed class Gate(MembershipReplica replica, RegistryOptions options, TimeProvider time, LimitLog log)
 {
@@ -80,7 +80,7 @@ internal sealed class Gate(MembershipReplica replica, RegistryOptions options, T
         var budgets = BudgetsOf(source);
         try
         {
-            // The first budget that has too little refuses the request, and the later ones are not charged.
+            // The first budget that has too little rejects the request, and the later ones are not charged.
             if (cost.Registers && source.Address is not null) permit.Refusal = PayRegistration(source);
             if (cost.Changes > 0 && budgets is not null) permit.Refusal ??= PayChanges(caller, signed, source, cost, budgets, permit);
             if (cost.Works && budgets is not null) permit.Refusal ??= await PayWorkAsync(caller, source, cost, budgets, permit, token).ConfigureAwait(false);
@@ -95,7 +95,7 @@ internal sealed class Gate(MembershipReplica replica, RegistryOptions options, T
         }
     }
 
-    /// <summary>Charges a refusal, and delays its answer while the sender is in debt. A sender that repeats it would otherwise keep a core busy.</summary>
+    /// <summary>Charges for a rejection, and delays the response while the sender is in debt. A retry loop would otherwise keep a core busy.</summary>
     public Task DelayAsync(Actor? caller, RequestSource source, int units, CancellationToken token)
     {
         if (BudgetsOf(source) is not { } budgets) return Task.CompletedTask;
@@ -131,7 +131,7 @@ internal sealed class Gate(MembershipReplica replica, RegistryOptions options, T
         return wait == TimeSpan.Zero ? null : Refuse(nameof(WireOptions.NodeMutationsPerSecond), source, wait);
     }
 
-    // Anyone can repeat a recorded request. So a node pays only when it has certainly just sent the request, and otherwise the source pays.
+    // Anyone can replay a captured request. So a node pays only when it has certainly just sent the request, and otherwise the source pays.
     private Payer FindSender(Actor caller, (RequestId Id, bool IsFresh)? signed, RequestSource source, Cost cost, Permit permit)
     {
         var payer = Payer.Of(caller, source.Address);
@@ -201,7 +201,7 @@ internal sealed class Gate(MembershipReplica replica, RegistryOptions options, T
             return Refuse(nameof(WireOptions.NodeMutationsPerSecond), source, turn > wait ? turn : wait);
         }
 
-        // Wrong keys must not keep out the other machines of their address. They pay as refusals.
+        // Refund a wrong join key, so that it cannot lock out other machines at the same address. It is charged to the budget for rejections instead.
         permit.Ended += () =>
         {
             if (permit.Code == Code.JoinTokenInvalid) enrolments.Charge(address, -1);

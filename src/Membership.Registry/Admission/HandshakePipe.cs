@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Connections;
 
 namespace Membership.Registry.Admission;
 
-/// <summary>The transport of a new connection. Each step of its handshake and first request waits for a turn, ahead of newer connections.</summary>
+/// <summary>The transport of a new connection. Each step of its handshake and first request waits in the handshake queue, ahead of newer connections.</summary>
 /// <remarks>Pacing only the first step is not enough. The later ones cost most, and thousands of them would enter the thread pool together.</remarks>
 internal sealed class HandshakePipe(IDuplexPipe transport, HandshakeQueue handshakes) : PipeReader, IDuplexPipe
 {
@@ -11,7 +11,7 @@ internal sealed class HandshakePipe(IDuplexPipe transport, HandshakeQueue handsh
     private const int StepsMax = 5;
     private const byte TlsHandshake = 22;
 
-    // Kestrel's 10 s for the handshake are already running.
+    // The limit for a second wait in the queue. It is short, because Kestrel's 10 s handshake timeout is already running.
     private static readonly TimeSpan SecondWaitMax = TimeSpan.FromSeconds(4);
 
     private readonly PipeReader _input = transport.Input;
@@ -47,7 +47,7 @@ internal sealed class HandshakePipe(IDuplexPipe transport, HandshakeQueue handsh
         if (read.Buffer.IsEmpty) return read;
         if (isLate) await QueueAgainAsync().ConfigureAwait(false);
 
-        // Without TLS, the request follows at once, and the host's code may block.
+        // Without TLS, the host's code runs next and may block. So continue through Ahead, which does not count towards RunningMax.
         if (read.Buffer.FirstSpan is not [TlsHandshake, ..]) await handshakes.Ahead;
         return read;
     }
@@ -60,7 +60,7 @@ internal sealed class HandshakePipe(IDuplexPipe transport, HandshakeQueue handsh
         return read;
     }
 
-    // The connection had sent nothing at its first turn, which therefore cost nothing.
+    // The client had sent nothing when it first left the queue. Its handshake begins only now, so it must be paced again.
     private async ValueTask QueueAgainAsync()
     {
         var queuedAt = handshakes.Time.GetTimestamp();

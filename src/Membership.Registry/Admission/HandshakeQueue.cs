@@ -29,7 +29,7 @@ internal sealed class HandshakeQueue(TimeSpan inOrderMax) : INotifyCompletion, I
     /// <summary>The number of handshakes that may begin side by side. Steps that await <see cref="Ahead"/> don't count, so they may block.</summary>
     /// <remarks>
     /// With many more handshakes than CPUs, they would occupy every thread of the pool, and leave no time for the requests that follow them. One that blocks
-    /// holds its place for at most half a second.
+    /// counts towards this limit for at most half a second.
     /// </remarks>
     public int RunningMax { get; init; } = Environment.ProcessorCount;
 

@@ -12,7 +12,7 @@ internal sealed class HealthReserve(TimeProvider time)
 
     private const int ConnectionsMax = 32;
 
-    // A replica without a leader answers within this time.
+    // A connection may be evicted after this time, within which even a replica without a leader responds.
     private static readonly TimeSpan KeptFor = TimeSpan.FromSeconds(3);
 
     private readonly List<SourceLease> _leases = [];
@@ -22,7 +22,7 @@ internal sealed class HealthReserve(TimeProvider time)
 
     /// <summary>Returns true when a source can have a further connection.</summary>
     /// <param name="use">The source.</param>
-    /// <param name="victim">The connection that must make room first; null for none.</param>
+    /// <param name="victim">The connection that must be evicted first; null for none.</param>
     public bool HasRoom(SourceUse use, out SourceLease? victim)
     {
         victim = null;

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Membership.Registry.Admission;
 
-/// <summary>Logs which limit a client has reached, because its answer does not name it. A limit and a source get one line a minute.</summary>
+/// <summary>Logs which limit a client has reached, because the response does not name it. It logs once per minute for each limit and source.</summary>
 /// <remarks>Thread-safe.</remarks>
 internal sealed class LimitLog(ILogger logger, TimeProvider time)
 {

@@ -31,7 +31,7 @@ internal sealed class LoadShedder(int permits, TimeSpan retryMax, TimeProvider t
 
     private static readonly TimeSpan RetryMin = TimeSpan.FromSeconds(1);
 
-    // A slower pace is due to an election or the JIT compiler, and does not last.
+    // Caps the measured time between two starts. A slower pace is due to an election or the JIT compiler, and does not last.
     private static readonly TimeSpan IntervalMax = TimeSpan.FromMilliseconds(50);
 
     private readonly ConcurrencyLimiter _limiter = new(new() { PermitLimit = permits, QueueLimit = int.MaxValue });
@@ -100,7 +100,7 @@ internal sealed class LoadShedder(int permits, TimeSpan retryMax, TimeProvider t
         }
     }
 
-    // The pace counts only after the queue has been busy for as long as the wait in question.
+    // The measured pace is trusted only after the queue has been busy for WaitMax.
     private bool ExpectsLongWait() => time.GetElapsedTime(_busySince) >= WaitMax && _queued * MeasureInterval() > WaitMax;
 
     private async ValueTask<Permit> WaitAsync(CancellationToken cancel, CancellationToken closed)

@@ -2,7 +2,7 @@ namespace Membership.Registry.Admission;
 
 /// <summary>A queue for each kind of request that a starting fleet sends, so that no kind waits behind another.</summary>
 /// <remarks>
-/// A machine's later requests have more permits, so that they keep up with the enrolments. Their retry delays are far below the
+/// The requests that follow a machine's enrolment have more permits, so that they keep up with the enrolments. Their retry delays are far below the
 /// shortest lease. The queues measure the CPU, so they run in real time even when the replica's clock is virtual.
 /// </remarks>
 internal sealed class LoadShedders

@@ -2,7 +2,7 @@ using Membership.Protocol.Answers;
 
 namespace Membership.Registry.Admission;
 
-/// <summary>The decision of the <see cref="Gate"/> about one request. Its disposal returns what the request has held.</summary>
+/// <summary>The decision of the <see cref="Gate"/> about one request. Disposing it releases what the request has held.</summary>
 internal sealed class Permit : IDisposable
 {
     public event Action? Ended;
@@ -10,7 +10,7 @@ internal sealed class Permit : IDisposable
     /// <summary>The permit of a request without a cost.</summary>
     public static Permit Free { get; } = new();
 
-    /// <summary>The answer to a refused request; null when the request may run.</summary>
+    /// <summary>The error for a rejected request; null when the request may run.</summary>
     public ErrorAnswer? Refusal { get; set; }
 
     /// <summary>True when the caller's next transaction waits for the end of this permit.</summary>
@@ -22,7 +22,7 @@ internal sealed class Permit : IDisposable
     /// <summary>The code of the outcome; null when the request has ended without one.</summary>
     public Code? Code { get; private set; }
 
-    /// <summary>True when the request has not shown a new wrong join token.</summary>
+    /// <summary>True when the request has an outcome that is not a wrong guess of a join token. A duplicate request is not a new guess.</summary>
     public bool WasRight { get; private set; }
 
     /// <summary>Ends the permit of a request that has an outcome.</summary>

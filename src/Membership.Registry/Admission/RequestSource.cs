@@ -36,7 +36,7 @@ public sealed record RequestSource(IPAddress? Address, bool IsEncrypted)
     /// <summary>The remembered signer; null unless the request came over a TLS connection of the wire protocol.</summary>
     internal ConnectionSigner? Signer { get; init; }
 
-    /// <summary>Sends an answer that is not the last answer to its request. Null when each request has exactly one answer.</summary>
+    /// <summary>Sends a response that is not the last one to its request. Null when each request has exactly one response.</summary>
     internal Func<ReadOnlyMemory<byte>, ValueTask>? SendPage { get; init; }
 
     /// <summary>The host's JSON for the peers in a stream; null for that of the protocol.</summary>
@@ -45,7 +45,7 @@ public sealed record RequestSource(IPAddress? Address, bool IsEncrypted)
     /// <summary>The conditions under which a host's route has admitted the request. A stream checks them before each page.</summary>
     internal IReadOnlyList<MemberCondition> Conditions { get; init; } = [];
 
-    /// <summary>Called when the request has got a place among the streams, so that it needs none among the requests; null for no call.</summary>
+    /// <summary>Called when the request is admitted as a stream, so that it stops counting as an in-flight request; null for no call.</summary>
     internal Action? OnStream { get; init; }
 
     /// <summary>True when no third party can have read the request on its way.</summary>

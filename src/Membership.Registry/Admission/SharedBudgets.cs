@@ -4,7 +4,9 @@ using Membership.Replication;
 
 namespace Membership.Registry.Admission;
 
-/// <summary>Holds the budgets that all entrances of a registry share. They follow the first options that the host gives, and the defaults until then.</summary>
+/// <summary>
+/// Holds the budgets that all entry points of a registry share. They follow the first options that the host gives, and the defaults until then.
+/// </summary>
 /// <remarks>The budgets are created at their first use, so that a host without remote callers does not charge each entry. Thread-safe.</remarks>
 internal sealed class SharedBudgets(MembershipReplica replica, TimeProvider time, LimitReached report)
 {

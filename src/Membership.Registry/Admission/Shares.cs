@@ -1,7 +1,7 @@
 namespace Membership.Registry.Admission;
 
-/// <summary>Divides a number of places among holders, by the rule of <see cref="Share"/>. A holder always gets its first place.</summary>
-/// <param name="places">The number of places.</param>
+/// <summary>Divides a number of slots among holders, by the rule of <see cref="Share"/>. A holder always gets its first slot.</summary>
+/// <param name="places">The number of slots.</param>
 /// <param name="parts">The divisor of the rule.</param>
 /// <remarks>Thread-safe.</remarks>
 internal sealed class Shares<TKey>(int places, double parts = Share.Parts)
@@ -10,10 +10,10 @@ internal sealed class Shares<TKey>(int places, double parts = Share.Parts)
     private readonly Lock _sync = new();
     private readonly Dictionary<TKey, int> _held = [];
 
-    /// <summary>The number of taken places.</summary>
+    /// <summary>The number of taken slots.</summary>
     public int Count { get; private set; }
 
-    /// <summary>Takes a place. Returns false when the holder has its share.</summary>
+    /// <summary>Takes a slot. Returns false when the holder has used up its share.</summary>
     public bool TryTake(TKey holder)
     {
         lock (_sync)

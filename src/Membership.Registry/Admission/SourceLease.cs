@@ -18,16 +18,16 @@ internal sealed class SourceLease(SourceLimits limits, SourceUse use, long opene
 
     public long OpenedAt => openedAt;
 
-    /// <summary>Aborts the connection when it must make room.</summary>
+    /// <summary>Aborts the connection to evict it.</summary>
     public Action? Evict => evict;
 
     /// <summary>True for a connection in the <see cref="HealthReserve"/>.</summary>
     public bool IsInReserve { get; init; }
 
-    /// <summary>True when a connection in the reserve has sent another request than a health check. It then makes room at any time.</summary>
+    /// <summary>True when a connection in the reserve has sent another request than a health check. It can then be evicted at any time.</summary>
     public bool WasRefused { get; set; }
 
-    /// <summary>The places in the two lists of spare connections. Only <see cref="SourceLimits"/> changes it, under its lock.</summary>
+    /// <summary>Its nodes in the global and the per-source list of evictable connections. Only <see cref="SourceLimits"/> changes it, under its lock.</summary>
     public LinkedListNode<SourceLease>[]? Places { get; set; }
 
     /// <summary>The caller in whose share the connection counts; null for none. Only <see cref="SourceLimits"/> uses it, under its lock.</summary>
@@ -36,13 +36,13 @@ internal sealed class SourceLease(SourceLimits limits, SourceUse use, long opene
     /// <summary>True when the connection no longer counts. Only <see cref="SourceLimits"/> uses it, under its lock.</summary>
     public bool HasEnded { get; set; }
 
-    /// <summary>Records the caller that has shown a valid credential, if any. Within its share, the connection never makes room for another one.</summary>
+    /// <summary>Records the caller that has shown a valid credential, if any. Within its share, the connection is never evicted.</summary>
     public void SetAuthenticated(Payer? caller)
     {
         if (Places is not null && caller is { } known) limits.Keep(this, known);
     }
 
-    /// <summary>Counts a request. Returns false when the source has too many. After true, call <see cref="EndRequest"/> when the answer is sent.</summary>
+    /// <summary>Counts a request. Returns false when the source has too many. After true, call <see cref="EndRequest"/> when the response is sent.</summary>
     public bool TryBeginRequest()
     {
         if (IsInReserve) return false;
@@ -83,7 +83,7 @@ internal sealed class SourceUse(Payer source)
     /// <summary>The number of further connections in the <see cref="HealthReserve"/>.</summary>
     public int InReserve { get; set; }
 
-    /// <summary>The connections that may have to make room, oldest first.</summary>
+    /// <summary>The connections that can be evicted, oldest first.</summary>
     public LinkedList<SourceLease> Spare { get; } = [];
 
     /// <summary>Counts a request, unless there are already too many.</summary>

@@ -17,10 +17,10 @@ internal sealed class SourceLimits(WireOptions options, TimeProvider? time = nul
     private readonly TimeProvider _time = time ?? TimeProvider.System;
     private readonly Dictionary<Payer, SourceUse> _connected = [];
 
-    // The connections that may have to make room, oldest first.
+    // The spare connections, which can be evicted, oldest first.
     private readonly LinkedList<SourceLease> _spare = [];
 
-    // The other connections, except those of admins. They leave an eighth of the places, so that an admin always finds a free or a spare one.
+    // The protected connections, except those of admins. They use at most 7/8 of the limit, so that an admin can always connect or evict a spare one.
     private readonly Shares<Payer> _kept = new(KeptMax(options));
     private readonly HealthReserve _reserve = new(time ?? TimeProvider.System);
     private readonly OverloadSignal _exceeded = new(time ?? TimeProvider.System);
@@ -29,7 +29,7 @@ internal sealed class SourceLimits(WireOptions options, TimeProvider? time = nul
     /// <summary>The largest number of requests of one source at a time.</summary>
     public int RequestsMax => options.InFlightPerSourceMax;
 
-    /// <summary>Announces a storm before it reaches a connection limit.</summary>
+    /// <summary>Signals a reconnect storm before it reaches a connection limit.</summary>
     public OverloadSignal Overload { get; init; } = OverloadSignal.Shared;
 
     /// <summary>A counted connection to a web server waits here before its TLS handshake and first request.</summary>
@@ -46,13 +46,13 @@ internal sealed class SourceLimits(WireOptions options, TimeProvider? time = nul
     public int Connections => Volatile.Read(ref _connections);
 
     /// <summary>
-    /// Counts a connection. When there are too many, the oldest spare one makes room, if it is older than the stall timeout or comes from a busier source.
-    /// Returns false when there is no room.
+    /// Counts a connection. When there are too many, it evicts the oldest spare one, if that is older than the stall timeout or comes from a busier source.
+    /// Returns false when the new connection must be rejected.
     /// </summary>
     /// <param name="address">The client's address.</param>
     /// <param name="lease">Must be disposed when the connection ends. Null without an address.</param>
-    /// <param name="evict">Aborts the connection when it must make room; null when it never must.</param>
-    /// <param name="mayUseReserve">True to use the <see cref="HealthReserve"/> if there is no other room. It needs <paramref name="evict"/>.</param>
+    /// <param name="evict">Aborts the connection to evict it; null if it must never be evicted.</param>
+    /// <param name="mayUseReserve">True to use the <see cref="HealthReserve"/> as a last resort. It needs <paramref name="evict"/>.</param>
     public bool TryConnect(IPAddress? address, out SourceLease? lease, Action? evict = null, bool mayUseReserve = false)
     {
         lease = null;
@@ -136,7 +136,7 @@ internal sealed class SourceLimits(WireOptions options, TimeProvider? time = nul
         return _connections >= options.ConnectionsMax ? nameof(options.ConnectionsMax) : null;
     }
 
-    // Returns the connection that makes room for a further one of the source; null for none.
+    // Returns the connection to evict for a new one from this source; null for none.
     private SourceLease? FindSpare(SourceUse use)
     {
         var spare = use.Connections >= LimitOf(use) ? use.Spare : _spare;

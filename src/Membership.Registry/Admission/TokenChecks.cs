@@ -33,7 +33,7 @@ internal sealed class TokenChecks(WireOptions options, TimeProvider time, LimitR
 
     /// <summary>
     /// Waits until the replica may check another token from the source. The wait ends at once unless many tokens of the source have failed lately. A valid
-    /// token waits, too, because a faster answer would reveal that the token is valid.
+    /// token waits, too, because a faster response would reveal that the token is valid.
     /// </summary>
     public async ValueTask WaitToCheckAsync(IPAddress? address, CancellationToken token)
     {

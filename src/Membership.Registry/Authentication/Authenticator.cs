@@ -53,7 +53,7 @@ internal sealed class Authenticator(MembershipReplica replica, RegistryOptions o
     /// therefore confirms its state before it refuses the request.
     /// </summary>
     /// <param name="request">The request.</param>
-    /// <param name="slot">The slot of the request. Before a refusal, the method waits for earlier requests, because they may make the credential valid.</param>
+    /// <param name="slot">The request's pipeline position. A rejection first waits for earlier requests, because they may make the credential valid.</param>
     /// <param name="token">Cancels the wait.</param>
     /// <exception cref="ReplicaUnavailableException">No leader confirmed the state.</exception>
     public ValueTask<Identity> IdentifyAsync(Request request, PipelineSlot slot, CancellationToken token)

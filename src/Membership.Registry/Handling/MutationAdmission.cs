@@ -37,7 +37,7 @@ internal sealed class MutationAdmission(MembershipReplica replica, RegistryOptio
 
     private static ValueTask<Permit> Refuse(Code code) => new(new Permit { Refusal = new(code) });
 
-    // Readers of the audit trail rely on the name, so only the host and registry admins may give it.
+    // Readers of the audit trail trust the name in on_behalf_of, so only the host and registry admins may set it.
     private static bool ClaimsPerson(Request request, MutationCommand command, Actor actor) =>
         command.Mutation.OnBehalfOf is not null && request.Caller is null && !actor.IsAdmin;
 
@@ -46,7 +46,7 @@ internal sealed class MutationAdmission(MembershipReplica replica, RegistryOptio
 
     private ErrorAnswer? FindUntimelyProof(MutationCommand command, Actor actor) => command.Enrols && actor.IsAdmin ? proofs.CheckTimes(command) : null;
 
-    // A repetition gets its stored outcome, although its proof has expired.
+    // A retry gets its stored outcome, although its proof has expired.
     private async ValueTask<Permit> AdmitRepetitionAsync(
         Request request, MutationCommand command, Identity identity, RequestSource source, ErrorAnswer untimely, CancellationToken token)
     {

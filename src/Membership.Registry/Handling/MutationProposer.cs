@@ -24,7 +24,7 @@ internal sealed class MutationProposer(MembershipReplica replica, ClusterSecret 
     /// <summary>Returns the mutation with the values from the present state in place of its tokens.</summary>
     public Mutation Complete(in RequestedChange change) => change.Command.ReplaceTokens(InputsOf(change));
 
-    /// <summary>Proposes the change, and passes the slot on to the connection's next mutation.</summary>
+    /// <summary>Proposes the change, and then lets the connection's next mutation proceed.</summary>
     public Task<Outcome> ProposeAsync(in RequestedChange change, RequestOrder order, PipelineSlot slot, CancellationToken token)
     {
         var proposing = ProposeAsync(change, order.LaneOf(slot, replica), token);

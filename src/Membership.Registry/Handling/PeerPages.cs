@@ -6,9 +6,9 @@ using Membership.Replication;
 
 namespace Membership.Registry.Handling;
 
-/// <summary>Makes the pages of all streams of peers. Streams with the same sight share their peers and their JSON, within a limit of memory.</summary>
+/// <summary>Builds the pages of all peer streams. Streams with the same <see cref="PeerSight"/> share cached peers and JSON, within a memory limit.</summary>
 /// <param name="replica">The replica.</param>
-/// <param name="bytesMax">The limit. Above it, the sight that was unused for longest is dropped.</param>
+/// <param name="bytesMax">The limit. Above it, the least recently used cache entry is dropped.</param>
 /// <remarks>Thread-safe. The lock is seldom contended, because nearly all pages are made inside the loop that serves streams.</remarks>
 internal sealed class PeerPages(MembershipReplica replica, long bytesMax)
 {
@@ -22,11 +22,11 @@ internal sealed class PeerPages(MembershipReplica replica, long bytesMax)
     /// <summary>An estimate of the memory in use.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>Returns the page that brings a consumer to the state of the view. The events of this state must be in the ring.</summary>
+    /// <summary>Returns the page that brings a consumer to the state of the view. The events of this state must be in the replica's event ring.</summary>
     /// <param name="view">The present peers.</param>
     /// <param name="cursor">The cursor of the last page; null for a consumer without a list.</param>
     /// <param name="rendering">The host's JSON for a peer; null for that of the protocol.</param>
-    /// <param name="sample">The stream's sample of this JSON; null for that of the protocol.</param>
+    /// <param name="sample">Detects whether a resumed list was rendered differently; null for the protocol's own JSON.</param>
     /// <param name="listBytes">The size at which a page of a list ends.</param>
     public PeerPage Continue(PeerView view, PeerCursor? cursor, PeerRendering? rendering, PeerSample? sample, int listBytes)
     {

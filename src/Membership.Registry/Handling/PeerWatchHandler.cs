@@ -17,18 +17,19 @@ namespace Membership.Registry.Handling;
 /// <summary>Answers <c>watch_peers</c> with a page as soon as the peers differ from the cursor. If the client asked for them, further pages follow.</summary>
 /// <remarks>
 /// Source: reference/queries.md. The replica confirms its state before the first page, and again after each wait, however many pages it has sent
-/// meanwhile. Each page waits for its turn among all streams. Thread-safe.
+/// meanwhile. Pages are paced by one delivery queue for all streams. Thread-safe.
 /// </remarks>
 internal sealed class PeerWatchHandler(
     MembershipReplica replica, QueryHandler queries, Authenticator authenticator, Gate gate, TimeProvider time, ILogger logger)
 {
-    // A stream holds its page until the client has taken it, and thousands may receive their lists at once. Further pages cost such a stream no request.
+    // Pages are small, because each stays in memory until its client has read it, and thousands of streams may receive their lists at once. A followed stream
+    // needs no extra request for the further pages.
     private const int FollowedListBytes = 48 * 1024;
 
     private readonly StreamChecks _checks = new(replica.ConfirmUnlessCutOffAsync, time);
     private readonly PeerPages _pages = new(replica, Math.Min(ProcessResources.Own.BufferBytes, 64L << 20));
 
-    /// <summary>Sends all pages except the last one. Writes the last page as the answer, and returns the caller's identity.</summary>
+    /// <summary>Sends all pages except the last one. Writes the last page as the response, and returns the caller's identity.</summary>
     /// <exception cref="ReplicaUnavailableException">The replica has stopped, or cannot confirm its state.</exception>
     public async ValueTask<Identity> HandleAsync(Request request, WatchPeers watch, RequestSource source, AnswerWriter writer, CancellationToken token)
     {
@@ -41,7 +42,7 @@ internal sealed class PeerWatchHandler(
         if (ForeignCursors.Includes(watch.Cursor, replica)) return End(writer, ForeignCursors.Refusal, Identity.Refused(Code.WrongCluster));
         if (isAnswered) return identity;
 
-        // The answer may be far away, and until then the connection would count as one without a credential.
+        // The response may take a long time, and until then the connection would count as unauthenticated.
         if (identity.IsProven) source.History?.SetAuthenticated(identity.Actor);
         using var permit = gate.EnterStream(identity.Actor, source);
         if (permit.Refusal is { } refused) return End(writer, refused, identity);
@@ -63,7 +64,7 @@ internal sealed class PeerWatchHandler(
         }
     }
 
-    // An old state would keep a kicked node among the peers without end. So only a request that does not wait may choose its consistency.
+    // A stale state could keep a kicked node among the peers forever. So only a request that does not wait may choose its consistency.
     private static string? FindInvalidField(WatchPeers watch, out PeerCursor? cursor)
     {
         cursor = watch.Cursor is { } text && PeerCursor.TryParse(text, out var parsed) ? parsed : null;
@@ -164,7 +165,7 @@ internal sealed class PeerWatchHandler(
         }
     }
 
-    // A peer without a form counts as removed. Otherwise one bad value would end all streams of its network, and no later removal would arrive.
+    // A peer that the host fails to render counts as removed. Otherwise one bad value would close all its network's streams, and block later removals.
     private PeerPage Render(PeerPage page, PeerRendering? rendering)
     {
         if (rendering is null) return page;

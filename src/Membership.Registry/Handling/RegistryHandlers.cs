@@ -129,7 +129,7 @@ public sealed partial class RegistryHandlers
     public ValueTask<RegistryAnswer> HandleAsync(ReadOnlyMemory<byte> content, RequestSource source, CancellationToken token = default) =>
         HandleAsync(ReadRequest.Of(content, Parser), AtOwnEndpoint(source), PipelineSlot.None, command: null, token);
 
-    /// <summary>Answers a parsed request in its slot among the requests of its connection.</summary>
+    /// <summary>Answers a parsed request in order with the other requests of its connection.</summary>
     internal ValueTask<RegistryAnswer> HandleAsync(ReadRequest read, RequestSource source, PipelineSlot slot, CancellationToken token) =>
         HandleAsync(read, source, slot, command: null, token);
 

@@ -6,7 +6,7 @@ namespace Membership.Registry.Handling;
 
 /// <summary>Remembers, as hashes, what one stream of a host has told its machine about itself. Not thread-safe.</summary>
 /// <param name="rendering">The host's JSON.</param>
-/// <param name="renderSelf">Runs the host's function for the node itself. No bytes stand for no result.</param>
+/// <param name="renderSelf">Runs the host's function for the node itself. An empty array means no result.</param>
 internal sealed class SentRecord(PeerRendering rendering, Func<Peer, byte[]>? renderSelf)
 {
     private ulong? _stamp;

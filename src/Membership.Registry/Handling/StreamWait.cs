@@ -5,7 +5,7 @@ namespace Membership.Registry.Handling;
 /// <summary>The time from one confirmed page of a stream to the next. Not thread-safe.</summary>
 /// <param name="checks">Confirms the state.</param>
 /// <param name="wait">The time until the confirmation begins.</param>
-/// <param name="isFollowed">False when the wait ends with the only page.</param>
+/// <param name="isFollowed">False for a long poll, which returns a single page.</param>
 /// <param name="time">The clock.</param>
 /// <param name="gone">Cancelled when the consumer is gone.</param>
 internal sealed class StreamWait(StreamChecks checks, TimeSpan wait, bool isFollowed, TimeProvider time, CancellationToken gone) : IDisposable

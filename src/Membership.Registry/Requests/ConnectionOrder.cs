@@ -23,7 +23,7 @@ internal sealed class ConnectionOrder(int inFlightMax) : RequestOrder
 
     /// <summary>
     /// True after a request was rejected, for example because the replica is overloaded. Later mutations are rejected, too, until the client knows about this
-    /// rejection. Otherwise they could be applied before the client repeats the rejected mutation.
+    /// rejection. Otherwise they could be applied before the client retries the rejected mutation.
     /// </summary>
     public bool IsRejecting => _isRejecting;
 
@@ -39,7 +39,7 @@ internal sealed class ConnectionOrder(int inFlightMax) : RequestOrder
         return rule == _lastRule ? Task.CompletedTask : WaitForOrderedAsync(broken);
     }
 
-    /// <summary>Waits for all earlier requests. A client matches an answer without a call number to its oldest open request, so numbered ones count.</summary>
+    /// <summary>Waits for all earlier requests. A client matches a response without a call number to its oldest open request, so numbered ones count.</summary>
     public async Task WaitForAllAsync(CancellationToken broken)
     {
         await WaitForOrderedAsync(broken).ConfigureAwait(false);
@@ -63,7 +63,7 @@ internal sealed class ConnectionOrder(int inFlightMax) : RequestOrder
         return new(number, _lastSlot);
     }
 
-    /// <summary>Starts and completes a request that the connection refuses unread. Its answer has no call number, so it follows all numbered ones.</summary>
+    /// <summary>Starts and completes a request that the connection rejects unread. Its response has no call number, so it follows all numbered ones.</summary>
     public async Task<Ticket> AddRefusalAsync()
     {
         await _pending.WaitUntilUnorderedSentAsync().ConfigureAwait(false);
@@ -72,14 +72,14 @@ internal sealed class ConnectionOrder(int inFlightMax) : RequestOrder
         return ticket;
     }
 
-    /// <summary>Reports that a request has its answer, or was abandoned.</summary>
+    /// <summary>Reports that a request has its response, or was abandoned.</summary>
     public void Complete(Ticket ticket)
     {
         ticket.Slot.Pass();
         if (ticket.Number is { } number) _pending.Complete(number);
     }
 
-    /// <summary>Reports that the answer of a request was sent or abandoned.</summary>
+    /// <summary>Reports that the response to a request was sent or abandoned.</summary>
     public void MarkSent(Ticket ticket)
     {
         if (ticket.Number is null) _pending.MarkUnorderedSent();
@@ -89,7 +89,7 @@ internal sealed class ConnectionOrder(int inFlightMax) : RequestOrder
     /// <summary>Records that a request was rejected.</summary>
     public void StartRejecting() => _isRejecting = true;
 
-    /// <summary>Reports that the client has paused before its next request. If all answers were sent by then, it knows about a rejection.</summary>
+    /// <summary>Reports that the client has paused before its next request. If all responses were sent by then, it knows about a rejection.</summary>
     public void NotePause()
     {
         if (!_isRejecting || !AreAllSent) return;
@@ -135,6 +135,6 @@ internal sealed class ConnectionOrder(int inFlightMax) : RequestOrder
 }
 
 /// <summary>A started request in the order of its connection.</summary>
-/// <param name="Number">The position of its answer; null for an answer that may overtake others.</param>
-/// <param name="Slot">Its slot among the pipelined mutations.</param>
+/// <param name="Number">The position of its response; null for a response that may overtake others.</param>
+/// <param name="Slot">Its position among the pipelined mutations.</param>
 internal readonly record struct Ticket(long? Number, PipelineSlot Slot);

@@ -1,11 +1,11 @@
 namespace Membership.Registry.Requests;
 
 /// <summary>
-/// The slot of a mutation among the pipelined mutations of its connection. Their credentials are checked at the same time. Then each mutation waits for its
-/// slot, so that they are proposed in the order of their arrival. Earlier mutations may still have no outcome.
+/// A mutation's position among the pipelined mutations of its connection. Their credentials are checked concurrently. Then each waits until the earlier ones
+/// are proposed, which keeps the order of arrival. Earlier mutations may still have no outcome.
 /// </summary>
-/// <param name="pending">The pending answers of the connection; null for <see cref="None"/>.</param>
-/// <param name="earlier">The position up to which answers belong to earlier requests.</param>
+/// <param name="pending">The pending responses of the connection; null for <see cref="None"/>.</param>
+/// <param name="earlier">The position up to which responses belong to earlier requests.</param>
 /// <param name="begun">Completes when all earlier mutations are proposed or answered.</param>
 /// <remarks>Thread-safe. Most mutations are proposed before the next one arrives, so the task of <see cref="Passed"/> is created only on demand.</remarks>
 internal sealed class PipelineSlot(PendingResponses? pending, long earlier, Task begun)

@@ -4,7 +4,7 @@ using Membership.Replication;
 namespace Membership.Registry.Requests;
 
 /// <summary>
-/// The order of requests as the handlers see it. This class is the empty form, in which no request affects another one. <see cref="ConnectionOrder"/> keeps
+/// The order of requests as the handlers see it. This base class imposes no order. <see cref="ConnectionOrder"/> keeps
 /// the order of a connection to the port.
 /// </summary>
 internal class RequestOrder
@@ -15,7 +15,7 @@ internal class RequestOrder
     /// <summary>The revision of the latest change. Later reads return a state that is at least as new.</summary>
     public virtual ulong Revision => 0;
 
-    /// <summary>Returns true when the mutation must be refused, because it would overtake an earlier one that the client has to repeat.</summary>
+    /// <summary>Returns true when the mutation must be rejected, because it would overtake an earlier one that the client has to retry.</summary>
     public virtual bool Rejects(Request mutation) => false;
 
     /// <summary>Returns the lane that proposes the mutation after the earlier ones; null when it needs none.</summary>

@@ -9,7 +9,7 @@ namespace Membership.Registry.Wire;
 /// <summary>Answers a request.</summary>
 /// <param name="request">The request.</param>
 /// <param name="source">The origin of the request.</param>
-/// <param name="slot">The slot of a pipelined mutation. The replica can send such mutations to the leader together.</param>
+/// <param name="slot">A pipelined mutation's position on its connection. The replica can send such mutations to the leader together.</param>
 /// <param name="token">Cancels the wait for the answer.</param>
 internal delegate ValueTask<RegistryAnswer> HandleRequest(ReadRequest request, RequestSource source, PipelineSlot slot, CancellationToken token);
 

@@ -6,15 +6,15 @@ using ThreadState = System.Diagnostics.ThreadState;
 namespace Membership.Replication.Overload;
 
 /// <summary>
-/// Measures how long work waits in the thread pool, and applies the <see cref="ThreadPoolRule"/>. All replicas of a process share one watch, whose own thread
-/// runs while one of them does. Own threads for the replica would not suffice, because sockets, timers and the Raft package use the pool.
+/// Measures how long work waits in the thread pool, and applies the <see cref="ThreadPoolRule"/>. All replicas of a process share one monitor, whose thread
+/// runs while any of them does. Dedicated threads for the replica would not suffice, because sockets, timers and the Raft package use the pool.
 /// </summary>
 internal sealed class ThreadPoolMonitor : IThreadPoolWorkItem
 {
     private const int IdlePauseMs = 100;
     private const int ProbingPauseMs = 20;
 
-    // A health check or a collection of metrics runs in the pool, and so only after the delay.
+    // How long a delay is remembered. Health checks and metrics collection run in the pool, so they can see a delay only after it is over.
     private static readonly TimeSpan Memory = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RunnableCountKept = TimeSpan.FromMilliseconds(100);
 
@@ -33,7 +33,7 @@ internal sealed class ThreadPoolMonitor : IThreadPoolWorkItem
     {
     }
 
-    /// <summary>The watch of this process.</summary>
+    /// <summary>The monitor of this process.</summary>
     public static ThreadPoolMonitor Shared { get; } = new();
 
     /// <summary>The longest delay of the last seconds.</summary>
@@ -66,7 +66,7 @@ internal sealed class ThreadPoolMonitor : IThreadPoolWorkItem
     /// <summary>Watches the pool for a replica. The highest limit of all replicas counts.</summary>
     /// <param name="extraMax">The greatest number of threads to add to the pool's minimum.</param>
     /// <param name="logger">Logs the changes and the warnings.</param>
-    /// <returns>An action that ends the watch for this replica, and undoes what only this replica has allowed.</returns>
+    /// <returns>An action that stops monitoring for this replica, and takes back the extra threads that only its limit allowed.</returns>
     public Action Join(int extraMax, ILogger logger)
     {
         var guest = new Guest(extraMax, logger);
@@ -101,7 +101,8 @@ internal sealed class ThreadPoolMonitor : IThreadPoolWorkItem
                 ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
             }
 
-            // Only the planned time counts. This thread wakes late when the whole process is paused or lacks CPU time, which more threads cannot fix.
+            // Count the planned sleep, not the elapsed time. This thread wakes late when the whole process is paused or lacks CPU time, which more threads
+            // cannot fix.
             var passed = TimeSpan.FromMilliseconds(_isProbing ? ProbingPauseMs : IdlePauseMs);
 #pragma warning disable RS0030 // The timers of every clock need the pool.
             Thread.Sleep(passed);
@@ -113,7 +114,8 @@ internal sealed class ThreadPoolMonitor : IThreadPoolWorkItem
         }
     }
 
-    // The process's CPU usage would not do, because other processes may take most of the CPUs. Work that never ends needs more threads even so.
+    // Counts runnable threads, because the process's CPU usage is misleading when other processes take most of the CPUs. If no work item completes at all, the
+    // pool needs more threads regardless.
     private bool LacksCpu(int busy)
     {
         if (ThreadPool.CompletedWorkItemCount == Volatile.Read(ref _completedAtProbe)) return false;
@@ -121,7 +123,7 @@ internal sealed class ThreadPoolMonitor : IThreadPoolWorkItem
         return _runnable.Count >= Math.Max(Environment.ProcessorCount, busy / 2);
     }
 
-    // This thread is one of them.
+    // Subtracts one for the calling thread.
     private static int CountRunnable()
     {
         using var process = Process.GetCurrentProcess();

@@ -24,7 +24,7 @@ internal sealed class ThreadPoolRule
     private static readonly TimeSpan DelayMax = TimeSpan.FromMilliseconds(60);
     private static readonly TimeSpan HarmfulDelay = TimeSpan.FromMilliseconds(300);
 
-    // Work items that are shorter on average lack processors, and more threads would only slow them down.
+    // If work items are shorter than this on average, they are not blocking but short of CPU, and more threads would only slow them down.
     private static readonly TimeSpan BlockingItemMin = TimeSpan.FromMilliseconds(1);
 
     private const int StepMin = 8;
@@ -34,7 +34,7 @@ internal sealed class ThreadPoolRule
     private TimeSpan _calm;
     private int _step = StepMin;
 
-    // The number of busy threads behind which work has waited for long; null while none has.
+    // The number of busy threads while work has waited for at least HarmfulDelay for lack of threads; otherwise null.
     private int? _blocked;
 
     /// <summary>The number of threads by which the chosen minimum exceeds the host's own.</summary>
@@ -48,14 +48,14 @@ internal sealed class ThreadPoolRule
     /// <param name="extraMax">The greatest number of threads to add to the host's own minimum.</param>
     public int Choose(PoolLook look, int extraMax)
     {
-        // A minimum that the host has set meanwhile is its new own one.
+        // If the host has changed the minimum meanwhile, that is the new baseline.
         if (look.Minimum != _chosen) _own = _chosen = look.Minimum;
 
         // Under overload, short delays are normal. More threads would take CPU time from Raft, the GC and the JIT compiler.
         var delayMax = look.IsOverloaded ? HarmfulDelay : DelayMax;
         var lacksThreads = look.Delay >= delayMax && look.Busy >= look.Minimum && look.Completed * BlockingItemMin < look.Busy * look.Passed;
 
-        // Handshakes take as long as blocking calls, and each added thread would make them take longer still.
+        // TLS handshakes take as long as blocking calls but are CPU-bound, so each added thread would make them take longer still.
         lacksThreads = lacksThreads && !look.LacksCpu();
         _calm = lacksThreads ? TimeSpan.Zero : _calm + look.Passed;
         if (_calm >= HarmfulDelay) _step = StepMin;

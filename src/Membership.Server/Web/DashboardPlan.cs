@@ -6,7 +6,7 @@ namespace Membership.Server.Web;
 
 /// <summary>The operator's page. It is only served on this machine, because it shows everything that an admin may see.</summary>
 /// <param name="Port">The loopback port.</param>
-/// <param name="Tokens">The tokens, one of which the page requires; null when it requires none.</param>
+/// <param name="Tokens">The tokens, one of which the dashboard requires; null when it requires none.</param>
 internal sealed record DashboardPlan(int Port, TokenFiles? Tokens)
 {
     /// <summary>Creates the plan from the settings, or returns null when there is no page.</summary>
@@ -23,7 +23,7 @@ internal sealed record DashboardPlan(int Port, TokenFiles? Tokens)
             "page: the dashboard requires a token. Set admin-tokens-file or read-only-tokens-file, or page-demands-token=false behind an authenticating proxy");
     }
 
-    /// <summary>Adds the page.</summary>
+    /// <summary>Adds the dashboard.</summary>
     public void AddTo(IServiceCollection services)
     {
         services.AddSingleton(this);

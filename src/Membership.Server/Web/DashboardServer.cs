@@ -21,7 +21,7 @@ internal sealed class DashboardServer(MembershipReplica replica, DashboardPlan p
         _web = WebPorts.Build(loggers, AddServices, kestrel => kestrel.Listen(IPAddress.Loopback, plan.Port, listen => listen.UseMembershipLimits()));
         _web.Use(HostCheck.AdmitAsync);
 
-        // Without tokens everyone may read the page, because a proxy on this machine may require its own login.
+        // Without tokens everyone may read the dashboard, because a proxy on this machine may require its own login.
         _web.MapMembershipPage("/", plan.Tokens is null ? PageReaders.Everyone : PageReaders.Admins);
         await _web.StartAsync(cancellationToken);
     }

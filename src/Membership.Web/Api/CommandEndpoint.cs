@@ -21,7 +21,8 @@ internal sealed class CommandEndpoint(IServiceProvider services)
     /// <summary>The route parameter with the name of the command.</summary>
     public const string Command = "command";
 
-    // A reconnect takes about 3 ms of the hosts' CPU time. A machine that connected early has heard of fewer others, so the figure has a margin.
+    // A reconnect takes about 3 ms of the hosts' CPU time. The figure has a margin, because the spread is computed when a stream opens, so a machine that
+    // connected early got one for fewer connections than the host has now.
     private const int ReconnectCostMs = 5;
     private const int SpreadMaxMs = 30_000;
 
@@ -31,7 +32,7 @@ internal sealed class CommandEndpoint(IServiceProvider services)
 
     private ClientLimits Limits => _admission.Limits;
 
-    /// <summary>Returns true for the commands that wait for changes. They can have several answers.</summary>
+    /// <summary>Returns true for the commands that wait for changes. They can have several responses.</summary>
     public static bool IsWatch(string command) => command is "watch" or "watch_peers";
 
     public Task AnswerAsync(HttpContext context)

@@ -43,7 +43,7 @@ internal sealed class PeerRoute
 
     private static Func<Peer, byte[]> AsBytes(Func<Peer, JsonNode?> render) => peer => Encoding.UTF8.GetBytes(render(peer)?.ToJsonString() ?? "");
 
-    // A text that is not the id of a network stays a text, which the parser refuses.
+    // An invalid network id is passed on as a string, so that the parser rejects it.
     private ReadRequest Compose(NodeId node, string? network)
     {
         var request = new JsonObject

@@ -31,7 +31,7 @@ internal sealed class RequestBody(HttpRequest request, ClientLimits limits, Buff
     private readonly MemoryStream _content = new();
     private long _held;
 
-    /// <summary>True when the body was refused for its media type or its encoding.</summary>
+    /// <summary>True when the body was rejected for its media type or its encoding.</summary>
     public bool IsUnsupported { get; private set; }
 
     /// <summary>A limit of the route below that of the endpoint.</summary>
@@ -49,7 +49,7 @@ internal sealed class RequestBody(HttpRequest request, ClientLimits limits, Buff
         return !EndpointPolicy.Applies(context) && header.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase) ? header[Scheme.Length..].Trim() : null;
     }
 
-    /// <summary>Returns the content of a small request. Its answer shows whether a token is valid.</summary>
+    /// <summary>Returns the content of a small request. Its response shows whether a token is valid.</summary>
     public static byte[] ComposeStatus(string token) =>
         Encoding.UTF8.GetBytes($"{{{Field(FieldNames.Type, "status")},{Field("consistency", "stale")},{Field(FieldNames.AdminToken, token)}}}");
 
@@ -97,8 +97,8 @@ internal sealed class RequestBody(HttpRequest request, ClientLimits limits, Buff
     }
 
     /// <summary>Parses the body as the content of a frame. Adds the command if the body lacks it, and adds the token and the idempotency key from the headers.</summary>
-    /// <remarks>Equal requests have equal contents, so that the registry recognizes a repetition.</remarks>
-    /// <param name="command">The command in the address.</param>
+    /// <remarks>Equal requests have equal contents, so that the registry recognizes a retry.</remarks>
+    /// <param name="command">The command in the URL.</param>
     /// <param name="token">The token in the header; null for none.</param>
     /// <param name="parser">The parser.</param>
     public ValueTask<ReadRequest> ParseAsync(string command, string? token, RequestParser parser) =>
@@ -136,7 +136,7 @@ internal sealed class RequestBody(HttpRequest request, ClientLimits limits, Buff
         }
     }
 
-    // A caller relies on these headers to prevent a change. So a header that can have no effect is refused.
+    // A caller relies on these headers to prevent a change. So a header that can have no effect is rejected.
     private RequestFault? FindHeaderFault(JsonObject fields) => request.Headers switch
     {
         { IfMatch.Count: > 0 } => RequestFault.Argument("If-Match") with { Problem = UseConditions },
@@ -150,7 +150,7 @@ internal sealed class RequestBody(HttpRequest request, ClientLimits limits, Buff
         _ => null,
     };
 
-    // Commands read no parameter of the address, so ?dry_run=true must not look as if it worked.
+    // Commands read no query parameters, so ?dry_run=true must not look as if it worked.
     private RequestFault? FindAddressFault() => request.QueryString.HasValue && request.Query.Keys.FirstOrDefault() is { } name
         ? RequestFault.Argument(name[..Math.Min(name.Length, KnownKeys.LengthMax)]) with { Problem = "has no effect in the address: send fields in the body" }
         : null;

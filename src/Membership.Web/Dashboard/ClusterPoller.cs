@@ -46,7 +46,7 @@ internal sealed partial class ClusterPoller(Lazy<MembershipReplica> replica, Tim
         }
         catch (Exception e)
         {
-            // The replica is stopping, or its disk fails. The page then shows that it does not know the state.
+            // The replica is stopping, or its disk fails. The dashboard then shows that it does not know the state.
             _latest = null;
             LogPollFailed(logger, e);
         }

@@ -8,7 +8,7 @@ namespace Membership.Web.Dashboard;
 
 /// <summary>The status of the cluster at one time.</summary>
 /// <param name="Cluster">The cluster's id.</param>
-/// <param name="Self">The replica that serves the page.</param>
+/// <param name="Self">The replica that serves the dashboard.</param>
 /// <param name="Time">The time in Unix ms.</param>
 /// <param name="Leader">The leader; null when no replica answers as leader.</param>
 /// <param name="Term">The highest term of the replicas that answer.</param>

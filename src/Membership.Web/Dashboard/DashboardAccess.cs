@@ -14,8 +14,8 @@ using Microsoft.Net.Http.Headers;
 
 namespace Membership.Web.Dashboard;
 
-/// <summary>Checks who may read the page, and sets the security headers.</summary>
-/// <param name="readers">Determines who may read the page, unless the application has a policy for it.</param>
+/// <summary>Checks who may read the dashboard, and sets the security headers.</summary>
+/// <param name="readers">Determines who may read the dashboard, unless the application has a policy for it.</param>
 /// <param name="services">The application's services. They contain the options of the registry with the admin tokens.</param>
 /// <param name="admission">The limits for wrong tokens.</param>
 /// <param name="logger">Logs refused passwords without their values.</param>

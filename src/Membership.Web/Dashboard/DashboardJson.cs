@@ -30,7 +30,7 @@ internal sealed record FeedSource(string Cluster, string Replica, Guid Run);
 /// <summary>The reason why a query has no answer.</summary>
 internal sealed record DashboardError(string Error);
 
-/// <summary>Writes the JSON that the page's scripts need, without reflection. The application may set other options for its own JSON.</summary>
+/// <summary>Writes the JSON that the dashboard's scripts need, without reflection. The application may set other options for its own JSON.</summary>
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
 [JsonSerializable(typeof(ClusterView))]
 [JsonSerializable(typeof(ListPart<NetworkView, ushort?>), TypeInfoPropertyName = "Networks")]

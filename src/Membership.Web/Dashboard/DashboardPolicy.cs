@@ -6,13 +6,13 @@ using Microsoft.AspNetCore.Http;
 
 namespace Membership.Web.Dashboard;
 
-/// <summary>Decides whether the host has chosen the readers of the page. A mere login for a group of routes is not such a choice.</summary>
+/// <summary>Decides whether the host has chosen the readers of the dashboard. A mere login for a group of routes is not such a choice.</summary>
 internal static class DashboardPolicy
 {
-    /// <summary>The first metadata of the page's own route group. Earlier metadata comes from the host's groups around it.</summary>
+    /// <summary>The first metadata of the dashboard's own route group. Earlier metadata comes from the host's groups around it.</summary>
     public static object Start { get; } = new();
 
-    /// <summary>Returns true when the authorization that the request has passed replaces the page's own check.</summary>
+    /// <summary>Returns true when the authorization that the request has passed replaces the dashboard's own check.</summary>
     public static bool Admits(HttpContext context)
     {
         if (!EndpointPolicy.Applies(context)) return false;

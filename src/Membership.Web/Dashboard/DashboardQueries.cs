@@ -12,7 +12,7 @@ using Microsoft.AspNetCore.Routing;
 namespace Membership.Web.Dashboard;
 
 /// <summary>
-/// Answers the queries of the page. Lists are returned in parts. The answers come from this replica's state, which may be slightly older than the leader's.
+/// Answers the queries of the dashboard. Lists are paged. The results come from this replica's state, which may be slightly older than the leader's.
 /// They contain only data that an admin may see, and never a token or its stored hash.
 /// </summary>
 internal sealed class DashboardQueries(Lazy<MembershipReplica> replica, TimeProvider time)
@@ -24,7 +24,7 @@ internal sealed class DashboardQueries(Lazy<MembershipReplica> replica, TimeProv
     // The largest number of networks that one request reads. The answer contains the position to continue from.
     private const int NetworksReadMax = 4096;
 
-    // Scans of a whole network take turns, so any number of open dashboards occupies at most one thread with them.
+    // Scans of a whole network run one at a time, so any number of open dashboards occupies at most one thread with them.
     private readonly TaskScheduler _scans = new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler;
 
     public void Map(RouteGroupBuilder group)

@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Membership.Web.Dashboard;
 
-/// <summary>Serves the page for operators: its files and its data.</summary>
+/// <summary>Serves the dashboard: its files and its data.</summary>
 internal sealed class DashboardRoutes
 {
     private const string Folder = "Membership.Web.Dashboard.";

@@ -29,7 +29,7 @@ internal static class EnrolmentBody
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
-            // The body is not a JSON object, or a text in it is not valid Unicode.
+            // The body is not a JSON object, or a string in it is not valid Unicode.
             return (null, new(Code.InvalidJson));
         }
     }

@@ -23,7 +23,7 @@ internal sealed class EnrolmentRun(HttpContext context, HttpAdmission admission,
         using var permit = Interlocked.Exchange(ref _unused, null) ?? await admission.QueueAsync(context, admission.Gate.Load.Enrolments);
         if (permit.Refusal is { } refusal) throw new MembershipRequestException(Rejection.From(refusal), requestId: null);
 
-        // A caller must not escape the count of its wrong keys by closing the connection.
+        // Not cancellable, because a caller could otherwise close the connection to keep a wrong join key from being counted.
         var outcome = await context.RequestServices.GetRequiredService<IMembership>().RunTransactionAsync(change, CancellationToken.None);
         payment.Record(outcome.Code);
         return outcome.Require();

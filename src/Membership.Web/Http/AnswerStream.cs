@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Membership.Web.Http;
 
-/// <summary>The body of an HTTP answer. It writes through an <see cref="AnswerSender"/>, as the TCP endpoint does.</summary>
+/// <summary>The body of an HTTP response. It writes through an <see cref="AnswerSender"/>, as the TCP endpoint does.</summary>
 internal sealed class AnswerStream(AnswerSender sender, IHttpResponseBodyFeature body) : Stream
 {
     /// <summary>True after a write has failed, because the connection was closed or aborted.</summary>

@@ -15,7 +15,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Membership.Web.Http;
 
-/// <summary>Applies the limits of the TCP endpoint to the requests of the commands and of the page.</summary>
+/// <summary>Applies the limits of the TCP endpoint to HTTP requests for commands and for the dashboard.</summary>
 /// <remarks>Thread-safe.</remarks>
 internal sealed class HttpAdmission
 {
@@ -49,11 +49,13 @@ internal sealed class HttpAdmission
         (context.Items[typeof(SourceLease)] as SourceLease)?.SetAuthenticated(caller);
     }
 
-    /// <summary>Frees the place of a request that has become a stream. Otherwise the streams from a proxy's address would keep all requests out.</summary>
+    /// <summary>
+    /// Stops counting a request as in flight once it has become a stream. Otherwise the streams from a proxy's address would block all its requests.
+    /// </summary>
     public static void BeginStream(HttpContext context) =>
         (context.Items[typeof(RequestPlace)] as RequestPlace)?.BeginStream(context.Features.Get<IConnectionHeartbeatFeature>() as StreamHeartbeat);
 
-    /// <summary>Sets the status and the headers of an answer.</summary>
+    /// <summary>Sets the status and the headers of a response.</summary>
     public static void Describe(HttpResponse response, RegistryAnswer answer)
     {
         response.StatusCode = answer.Code.ToHttpStatus();
@@ -69,7 +71,7 @@ internal sealed class HttpAdmission
     /// Closes the connection after a response that says that this host cannot serve. Otherwise the client would retry here for as long as the fault lasts,
     /// because a TCP load balancer chooses a host only for a new connection. Other requests on an HTTP/2 connection still complete.
     /// </summary>
-    /// <remarks>Requests wait for an ordinary election, so it closes no connections.</remarks>
+    /// <remarks>An ordinary election closes no connections, because requests wait for it instead of failing.</remarks>
     public static void CloseIfUnavailable(HttpContext context, Code? code)
     {
         if (code is not (Code.Unavailable or Code.OutcomeUnknown)) return;
@@ -109,7 +111,7 @@ internal sealed class HttpAdmission
         return permit;
     }
 
-    /// <summary>Serves a request if the limits allow it. Its connection is aborted when the client stops reading the answer.</summary>
+    /// <summary>Serves a request if the limits allow it. Its connection is aborted when the client stops reading the response.</summary>
     /// <param name="context">The request.</param>
     /// <param name="serve">Answers the request.</param>
     /// <param name="isHealthCheck">True when the request may use the <see cref="HealthReserve"/>.</param>
@@ -197,7 +199,7 @@ internal sealed class HttpAdmission
     private static LimitLog LogOf(IServiceProvider services) =>
         new(GuardedLoggers.Guard(services.GetService<ILogger<RegistryServer>>()), TimeOf(services));
 
-    // The place of a request among those of its source. The web server limits the requests of one connection.
+    // Counts a request as in flight for its source, until it completes or becomes a stream. The web server limits the requests of one connection.
     private sealed class RequestPlace(SourceLease? lease) : IDisposable
     {
         private bool _isFree;

@@ -41,12 +41,12 @@ internal sealed class Problem(Code? code, int status, string detail) : IResult
         var result = TypedResults.Problem(details);
         if (httpContext.RequestServices.GetService<IProblemDetailsService>() is not null) return result.ExecuteAsync(httpContext);
 
-        // Without that service, the JSON options of a native program do not know the type.
+        // Without that service, the JSON options of a Native AOT program do not know the type.
         httpContext.Response.StatusCode = status;
         return httpContext.Response.WriteAsJsonAsync(result.ProblemDetails, ProblemJson.Default.ProblemDetails, result.ContentType);
     }
 
-    // Other details can be about the host's own steps, or about the machines of the cluster.
+    // Other details are withheld, because they can reveal the host's own transaction steps, or the machines of the cluster.
     private static string TextOf(MembershipRequestException e) =>
         e is { Code: { } known, Detail: { } cause } && (known == Code.StateFull || e.Field == AnswerNames.StateVersion || e.ExpiresAt is not null)
             ? $"{known.ToText()}: {cause}"

@@ -28,7 +28,7 @@ internal static class RequestOrigin
 
     /// <summary>
     /// Returns true when the host name in the request stands for this machine. This check prevents DNS rebinding: a web site makes its own name resolve to this
-    /// machine, so that a browser lets the site read the answer. Such a request contains the name of the site. A request without a host name is allowed,
+    /// machine, so that a browser lets the site read the response. Such a request contains the name of the site. A request without a host name is allowed,
     /// because some programs use HTTP/1.0 and send none.
     /// </summary>
     public static bool NamesLoopback(HttpRequest request) =>

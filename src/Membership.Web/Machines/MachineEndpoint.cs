@@ -21,7 +21,7 @@ namespace Membership.Web.Machines;
 /// <remarks>Thread-safe.</remarks>
 internal sealed class MachineEndpoint
 {
-    // A network's owner may have thousands, and later renewals do the rest.
+    // A node that owns thousands of networks may lack an address in all of them. One renewal allocates only a few, and later renewals do the rest.
     private const int AllocationsPerRenewalMax = 8;
 
     private readonly Lazy<RegistryHandlers> _handlers;
@@ -54,7 +54,9 @@ internal sealed class MachineEndpoint
         return TypedResults.Text(response.ToJsonString(), "application/json");
     }
 
-    /// <summary>The signature has renewed the lease. A member that has not enrolled with a join key gets its address here.</summary>
+    /// <summary>
+    /// Authenticating the signed request has already renewed the lease. A member that has not enrolled with a join key gets its address here.
+    /// </summary>
     public async Task RenewAsync(HttpContext context)
     {
         if (_addresses is { } plan)
@@ -150,7 +152,7 @@ internal sealed class MachineEndpoint
         }
         catch (MembershipRequestException e) when (e.Code is Code.ValueInvalid && e.Step == allocation)
         {
-            // An admin has mistyped the number. That must not cost the machine its membership.
+            // An admin has set the machine's address value to something invalid. That must not cost the machine its membership.
             var enrolled = await machine.EnrolAsync(_addSteps);
             _logger.AddressInvalid(enrolled.Node, enrolled.Network, plan.Name, plan.Last);
             return (enrolled, null);

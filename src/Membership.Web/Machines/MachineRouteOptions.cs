@@ -9,10 +9,12 @@ namespace Membership.Web;
 public sealed class MachineRouteOptions
 {
     /// <summary>The IPv4 or IPv6 range from which each network numbers its machines; null for no addresses. Defaults to 100.64.0.0/10.</summary>
-    /// <remarks>The first and the last address stay unused. The registry stores only a machine's place in the range, so another range moves them all.</remarks>
+    /// <remarks>
+    /// The first and the last address stay unused. The registry stores only a machine's offset in the range, so a new range changes every address.
+    /// </remarks>
     public IPNetwork? AddressRange { get; set; } = new(new([100, 64, 0, 0]), 10);
 
-    /// <summary>The name of the member value with a machine's place in the range. Defaults to <c>address.number</c>.</summary>
+    /// <summary>The name of the member value with a machine's offset in the range. Defaults to <c>address.number</c>.</summary>
     public string AddressValue { get; set; } = "address.number";
 
     /// <summary>Adds steps to each enrolment, as the argument of <see cref="EnrolmentContext.EnrolAsync"/> does; null for none.</summary>

@@ -1,6 +1,6 @@
 namespace Membership.Replication.Watch;
 
-/// <summary>Computes the pauses with which consumers are served, so that thousands of them leave the processors to Raft and to changes.</summary>
+/// <summary>Computes the pauses with which consumers are served, so that thousands of them leave CPU time for Raft and for writes.</summary>
 /// <remarks>Only one thread at a time may call <see cref="Charge"/>. Any thread may call <see cref="ReserveHistory"/>.</remarks>
 internal sealed class DeliveryPace(TimeProvider time)
 {
@@ -16,7 +16,7 @@ internal sealed class DeliveryPace(TimeProvider time)
     // All consumers are served within this time.
     private static readonly TimeSpan RoundMax = TimeSpan.FromSeconds(1.2);
 
-    // The longest time for which a reader of old events waits for its turn.
+    // The longest time for which a reader of old events waits behind other such readers.
     private static readonly TimeSpan HistoryWaitMax = TimeSpan.FromSeconds(2);
 
     // Each pause wakes two threads. So shorter pauses are added up until they reach this length.
@@ -36,7 +36,7 @@ internal sealed class DeliveryPace(TimeProvider time)
     /// <param name="weight">The sum of <see cref="Waiter.Weight"/>.</param>
     /// <param name="begun">The time at which the first of them was served.</param>
     /// <param name="consumers">The number of all consumers.</param>
-    /// <param name="isLate">True when the ring may soon drop events that wait for their delivery.</param>
+    /// <param name="isLate">True when the event ring may soon drop events that wait for their delivery.</param>
     public (TimeSpan Cost, TimeSpan Pause) Charge(double weight, TimeSpan begun, int consumers, bool isLate)
     {
         var (now, share) = (Now, RoundMax / Math.Max(1, consumers));
@@ -51,7 +51,7 @@ internal sealed class DeliveryPace(TimeProvider time)
     public void Resume() => _free = Now;
 
     /// <summary>
-    /// Returns the wait of a consumer that reads old events. Such consumers take turns, so that together they use only a part of one processor.
+    /// Returns the wait of a consumer that reads old events. Such reads are spaced out, so that together they use only a part of one CPU.
     /// </summary>
     public TimeSpan ReserveHistory(ulong events)
     {

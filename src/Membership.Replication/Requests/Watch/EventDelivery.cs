@@ -96,7 +96,7 @@ internal sealed class EventDelivery(EventRing ring, Func<EventSubjects, NetworkI
         return WaitAsync(new(this, from, topics, follows) { Node = node }, end);
     }
 
-    /// <summary>Waits for a turn in the same way, for a stream that has something to read already.</summary>
+    /// <summary>Waits in the same delivery queue, for a stream that has something to read already.</summary>
     /// <exception cref="ReplicaUnavailableException">The replica has stopped or is in quarantine.</exception>
     public async ValueTask WaitForDeliveryAsync(NodeId node) =>
         await WaitAsync(new(this, from: 0, [], static _ => false) { Node = node }, CancellationToken.None).ConfigureAwait(false);
