@@ -96,7 +96,10 @@ internal sealed record MachineStage(MachineState State)
     public MachineStage Listed(PeerPages list, string cluster)
     {
         var listed = list.State;
-        var state = State with { Peers = listed.Peers, Self = listed.Self, Machine = listed.Machine, Node = listed.Node, Cursor = listed.Cursor, IsCurrent = true };
+        var state = State with
+        {
+            Peers = listed.Peers, Self = listed.Self, Machine = listed.Machine, Node = listed.Node, Cursor = listed.Cursor, IsCurrent = true,
+        };
         var next = Adopt(state, cluster).Confirmed() with { Lifetime = list.Lifetime };
         if (IsRestoredAs(cluster)) next = next with { JoinKey = JoinKeyStep.Due };
         if (state.Networks != State.Networks && state.Networks.Any(NeedsAddress)) next = next with { RenewedAt = null };

@@ -11,7 +11,8 @@ using Microsoft.Extensions.Logging;
 namespace Membership.Server.Web;
 
 /// <summary>Serves the operator's page.</summary>
-internal sealed class DashboardServer(MembershipReplica replica, DashboardPlan plan, ILoggerFactory loggers, RegistryServer? registry = null) : IHostedService, IAsyncDisposable
+internal sealed class DashboardServer(MembershipReplica replica, DashboardPlan plan, ILoggerFactory loggers, RegistryServer? registry = null)
+    : IHostedService, IAsyncDisposable
 {
     private WebApplication? _web;
 

@@ -136,7 +136,8 @@ public sealed class IgnoredOutcomeTests
     [InlineData("", "await Shouldly.Assertions.ShouldThrowAsync(KICK);")]
     [InlineData("", "try { await KICK; Xunit.Assert.Fail(); } catch (OperationCanceledException) { }")]
     [InlineData("", "NSubstitute.Received.InOrder(() => { KICK; KICK; });")]
-    public async Task A_test_can_expect_an_exception_or_describe_a_mock(string before, string assertion) => Assert.Empty(await CompileAsync(before + assertion));
+    public async Task A_test_can_expect_an_exception_or_describe_a_mock(string before, string assertion) =>
+        Assert.Empty(await CompileAsync(before + assertion));
 
     // Code that begins with a brace ends the method, and declares a class instead.
     private static async Task<IEnumerable<Diagnostic>> CompileAsync(string code)

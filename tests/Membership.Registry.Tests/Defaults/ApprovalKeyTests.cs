@@ -55,7 +55,8 @@ public sealed class ApprovalKeyTests
     [MemberData(nameof(EntryPoints.All), MemberType = typeof(EntryPoints))]
     public async Task State_version_13_rejects_only_the_approval(EntryPoint entry)
     {
-        await using var entries = await EntryPoints.StartAsync(new() { ConfigureReplica = replica => replica.Limits = replica.Limits with { NewestStateVersion = 13 } });
+        await using var entries = await EntryPoints.StartAsync(
+            new() { ConfigureReplica = replica => replica.Limits = replica.Limits with { NewestStateVersion = 13 } });
         var admin = entries[entry];
         var network = await CreateNetworkAsync(entries);
 

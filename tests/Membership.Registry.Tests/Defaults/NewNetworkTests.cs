@@ -143,7 +143,8 @@ public sealed class NewNetworkTests
     private static async Task<EntryPoints> HoldVersion13Async()
     {
         MembershipReplicaOptions? options = null;
-        var entries = await EntryPoints.StartAsync(new() { ConfigureReplica = replica => (options = replica).Limits = replica.Limits with { NewestStateVersion = 13 } });
+        var entries = await EntryPoints.StartAsync(
+            new() { ConfigureReplica = replica => (options = replica).Limits = replica.Limits with { NewestStateVersion = 13 } });
         options!.HoldStateVersion = 13;
         return entries;
     }
