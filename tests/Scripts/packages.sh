@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Checks that each package has its README, the licence and its symbols, and that a tool has the licence of each library that it bundles.
-# It needs unzip and jq. Usage: tests/Scripts/packages.sh FOLDER-OF-PACKAGES
+# MessagePack must ship only as the private copy, with its licence. It needs unzip and jq. Usage: tests/Scripts/packages.sh FOLDER-OF-PACKAGES
 set -eu -o pipefail
 
 # Prints the package from which a tool has a library, by the tool's list of dependencies.
@@ -19,6 +19,8 @@ check_bundled_licences() {
   while read -r library; do
     id=$(origin "$tool" "$library")
     [ -n "$id" ] || { echo "$tool has $library of an unknown package"; exit 1; }
+    # A private copy has our prefix, but needs the licence of its original.
+    id=${id#Membership.Private.}
     case $id in [Mm]embership*) continue ;; esac
     grep -Fq "/licenses/$id/LICENSE" <<<"$files" && continue
     grep -Fxq "$id" <<<"$listed" || { echo "$tool bundles $id without its licence. Add it to src/licenses/THIRD-PARTY-NOTICES.txt"; exit 1; }
@@ -33,6 +35,13 @@ for package in "${1:?name the folder of the packages}"/*.nupkg; do
   # The analyzers embed their symbols.
   [[ $package == */Membership.Analyzers.* ]] || [ -f "${package%.nupkg}.snupkg" ] || { echo "$package has no symbols"; exit 1; }
   check_bundled_licences "$package"
+  if grep -i '<dependency id="MessagePack' <<<"$(unzip -p "$package" '*.nuspec')"; then echo "$package depends on MessagePack"; exit 1; fi
+done
+
+for package in "$1"/Membership.[0-9]*.nupkg; do
+  for part in 'lib/*/Membership.Private.MessagePack.dll' licenses/MessagePack/LICENSE.txt; do
+    unzip -Z1 "$package" "$part" >/dev/null || { echo "$package has no $part"; exit 1; }
+  done
 done
 
 # The packages share internal types, so they must require each other in one exact version.
