@@ -1,0 +1,6 @@
+using MessagePack;
+
+namespace HostPackages;
+
+[MessagePackObject]
+public sealed record Team([property: Key(0)] uint Network, [property: Key(1)] string Name);
