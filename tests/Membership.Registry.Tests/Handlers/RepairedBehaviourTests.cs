@@ -139,15 +139,19 @@ public sealed class RepairedBehaviourTests(SharedReplica shared)
     [Fact]
     public async Task Each_expired_invite_has_an_audit_record()
     {
-        var (owner, guest) = (await _client.RegisterAsync(), await _client.RegisterAsync());
-        int[] networks = [await InvitingAsync(owner, guest), await InvitingAsync(owner, guest)];
-        shared.Host.Time.Advance(TimeSpan.FromDays(30) + TimeSpan.FromSeconds(2));
-        await _client.RegisterAsync();
+        // An entry removes only a limited number of expired records, and on the shared replica those of other tests would come first.
+        await using var host = await ReplicaHost.StartAsync();
+        await Wait.UntilAsync(() => host.Replica.Status.StateVersion == State.MembershipState.NewestVersion, "the newest state version");
+        var client = host.Client();
+        var (owner, guest) = (await client.RegisterAsync(), await client.RegisterAsync());
+        int[] networks = [await InvitingAsync(client, owner, guest), await InvitingAsync(client, owner, guest)];
+        host.Time.Advance(TimeSpan.FromDays(30) + TimeSpan.FromSeconds(2));
+        await client.RegisterAsync();
 
         // The leap of the clock has begun a hold.
-        Ok(await _client.AdminAsync("correct_cluster_time", ("confirm", true)));
-        await _client.RegisterAsync();
-        var audit = Ok(await _client.AdminAsync("get_audit", ("node_id", guest.Id), ("action", "invite.expired")));
+        Ok(await client.AdminAsync("correct_cluster_time", ("confirm", true)));
+        await client.RegisterAsync();
+        var audit = Ok(await client.AdminAsync("get_audit", ("node_id", guest.Id), ("action", "invite.expired")));
         var records = audit.Fields.GetProperty("records").EnumerateArray();
         Assert.Equal(networks, records.Select(record => record.GetProperty("attributes").GetProperty("network_id").GetInt32()).Order());
     }
@@ -258,14 +262,18 @@ public sealed class RepairedBehaviourTests(SharedReplica shared)
     }
 
     /// <summary>Creates an invite network and sends its invites.</summary>
-    private async Task<int> InvitingAsync(TestNode owner, params TestNode[] guests)
+    private Task<int> InvitingAsync(TestNode owner, params TestNode[] guests) => InvitingAsync(_client, owner, guests);
+
+    private static async Task<int> InvitingAsync(RegistryClient client, TestNode owner, params TestNode[] guests)
     {
-        var net = await _client.CreateAsync(owner, ("enterprise", true), ("join_rule", "invite"));
-        foreach (var guest in guests) Ok(await InviteAsync(net, owner, guest));
+        var net = await client.CreateAsync(owner, ("enterprise", true), ("join_rule", "invite"));
+        foreach (var guest in guests) Ok(await InviteAsync(client, net, owner, guest));
         return net;
     }
 
-    private Task<Answer> InviteAsync(int net, TestNode inviter, TestNode guest) => _client.SignedAsync(
+    private Task<Answer> InviteAsync(int net, TestNode inviter, TestNode guest) => InviteAsync(_client, net, inviter, guest);
+
+    private static Task<Answer> InviteAsync(RegistryClient client, int net, TestNode inviter, TestNode guest) => client.SignedAsync(
         inviter, "invite_to_network", ("network_id", net), ("inviter_id", inviter.Id), ("target_node_id", guest.Id));
 
     private Task<Answer> RespondAsync(int net, TestNode guest) =>
