@@ -16,4 +16,4 @@ case "${1:-}" in
 esac
 
 dotnet build "$project" -c Release --nologo -v q -clp:ErrorsOnly
-dotnet "$project/bin/Release/net11.0/Membership.Cluster.Tests.dll" "$PWD/artifacts/faults" "${run[@]}"
+dotnet "$project/bin/Release/net11.0/Membership.Cluster.Tests.dll" faults "$PWD/artifacts/faults" "${run[@]}"

@@ -1,4 +1,4 @@
-using Xunit;
+using Xunit.v3;
 
 // Most classes wait for elections and time limits, so more of them run at once than the machine has cores.
-[assembly: CollectionBehavior(MaxParallelThreads = 6)]
+[assembly: Parallelization(MaxThreads = 6)]

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 using System.Runtime.Intrinsics.X86;
 using Xunit;
 
@@ -27,8 +28,8 @@ internal static class Needs
     private static readonly ConcurrentDictionary<string, bool> Known = new();
 
     /// <summary>Returns the reason to skip a test; null if the system has all that the test needs.</summary>
-    public static string? Missing(IEnumerable<string> needs) =>
-        needs.FirstOrDefault(need => !Known.GetOrAdd(need, IsMet)) is { } missing ? $"This test needs {missing}." : null;
+    public static string? Missing(params IEnumerable<string?> needs) =>
+        needs.OfType<string>().FirstOrDefault(need => !Known.GetOrAdd(need, IsMet)) is { } missing ? $"This test needs {missing}." : null;
 
     /// <summary>Returns the folder with the server programs of PostgreSQL, or null. Debian keeps them out of the <c>PATH</c>.</summary>
     public static string? FindPostgres()
@@ -81,20 +82,20 @@ internal static class Needs
     }
 }
 
-/// <summary>A test that is skipped unless the system meets its <see cref="TestSupport.Needs"/>.</summary>
+/// <summary>A test that is skipped unless the system meets its one to three <see cref="Needs"/>.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 internal sealed class FactNeedingAttribute : FactAttribute
 {
-    public FactNeedingAttribute(params string[] needs) => (Needs, Skip) = (needs, TestSupport.Needs.Missing(needs));
-
-    public string[] Needs { get; }
+    public FactNeedingAttribute(
+        string need, string? second = null, string? third = null, [CallerFilePath] string? sourceFilePath = null, [CallerLineNumber] int sourceLineNumber = -1)
+        : base(sourceFilePath, sourceLineNumber) => Skip = Needs.Missing(need, second, third);
 }
 
-/// <summary>A theory that is skipped unless the system meets its <see cref="TestSupport.Needs"/>.</summary>
+/// <summary>A theory that is skipped unless the system meets its one to three <see cref="Needs"/>.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 internal sealed class TheoryNeedingAttribute : TheoryAttribute
 {
-    public TheoryNeedingAttribute(params string[] needs) => (Needs, Skip) = (needs, TestSupport.Needs.Missing(needs));
-
-    public string[] Needs { get; }
+    public TheoryNeedingAttribute(
+        string need, string? second = null, string? third = null, [CallerFilePath] string? sourceFilePath = null, [CallerLineNumber] int sourceLineNumber = -1)
+        : base(sourceFilePath, sourceLineNumber) => Skip = Needs.Missing(need, second, third);
 }

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using System.Runtime.CompilerServices;
 using Xunit;
 
 namespace Membership.Cluster.Tests.DataFolders;
@@ -94,7 +95,8 @@ internal sealed class SmallDiskFactAttribute : FactAttribute
 {
     private static readonly Lazy<string?> Hindrance = new(FindHindrance);
 
-    public SmallDiskFactAttribute()
+    public SmallDiskFactAttribute([CallerFilePath] string? sourceFilePath = null, [CallerLineNumber] int sourceLineNumber = -1)
+        : base(sourceFilePath, sourceLineNumber)
     {
         if (Hindrance.Value is { } hindrance) Skip = $"No file system can be mounted: {hindrance}";
     }

@@ -11,6 +11,9 @@ namespace Membership.Cluster.Tests.Faults;
 /// </summary>
 internal static class NightlyRun
 {
+    /// <summary>The first argument, which the script passes.</summary>
+    public const string Argument = "faults";
+
     // Enough faults to justify the start of a cluster, and few enough that the history is checked in seconds.
     private const int Faults = 40;
 
@@ -18,9 +21,8 @@ internal static class NightlyRun
 
     /// <summary>Takes <c>FOLDER SECONDS CLUSTERS</c>, or <c>FOLDER seed SEED</c>. <c>MEMBERSHIP_VOTERS</c> is 3 or 5.</summary>
     /// <returns>1 when a guarantee was violated.</returns>
-    public static async Task<int> Main(string[] args)
+    public static async Task<int> RunAsync(string[] args)
     {
-        if (args is [Support.OwnProcess.Argument, var type, var method]) return await Support.OwnProcess.CallAsync(type, method);
         if (Voters is not (3 or 5))
         {
             Console.Error.WriteLine("Set MEMBERSHIP_VOTERS to 3 or 5.");

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Membership.State;
 using Xunit;
 
@@ -60,7 +61,8 @@ public sealed class RollingUpgradeTests
 [AttributeUsage(AttributeTargets.Method)]
 internal sealed class FormerReleaseFactAttribute : FactAttribute
 {
-    public FormerReleaseFactAttribute()
+    public FormerReleaseFactAttribute([CallerFilePath] string? sourceFilePath = null, [CallerLineNumber] int sourceLineNumber = -1)
+        : base(sourceFilePath, sourceLineNumber)
     {
         if (Program is null) Skip = "MEMBERSHIP_FORMER names no program of another release";
     }

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using Xunit;
 
 namespace Membership.Cluster.Tests.Support;
@@ -83,7 +84,8 @@ internal sealed class StraceFactAttribute : FactAttribute
 {
     private static readonly Lazy<string?> Hindrance = new(() => FindHindranceAsync().GetAwaiter().GetResult());
 
-    public StraceFactAttribute()
+    public StraceFactAttribute([CallerFilePath] string? sourceFilePath = null, [CallerLineNumber] int sourceLineNumber = -1)
+        : base(sourceFilePath, sourceLineNumber)
     {
         if (Hindrance.Value is { } hindrance) Skip = $"Writes cannot be held by strace: {hindrance}";
     }

@@ -7,14 +7,14 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Membership.EndToEnd.FailedCalls;
 
-/// <summary>Runs the server or the tool as a process whose system calls the test answers. This is the entry point of the test assembly.</summary>
+/// <summary>Runs the server or the tool as a process whose system calls the test answers.</summary>
 internal static class TracedProgram
 {
     public const string Server = "membership-server";
     public const string Tool = "membership";
 
     /// <summary>Runs the program that the first argument names. The first line of the output is the descriptor of the listener.</summary>
-    public static async Task<int> Main(string[] args)
+    public static async Task<int> RunInChildAsync(string[] args)
     {
         Console.WriteLine(Kernel.Intercept(Enum.GetValues<CallKind>().Cast<int>()));
 

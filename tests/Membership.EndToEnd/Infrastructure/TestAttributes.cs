@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Xunit;
 
 namespace Membership.EndToEnd.Infrastructure;
@@ -14,7 +15,8 @@ internal sealed class RunsCommandAttribute(string path) : Attribute
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class SignalFactAttribute : FactAttribute
 {
-    public SignalFactAttribute()
+    public SignalFactAttribute([CallerFilePath] string? sourceFilePath = null, [CallerLineNumber] int sourceLineNumber = -1)
+        : base(sourceFilePath, sourceLineNumber)
     {
         if (Signals.Restore.Count == 0) Skip = "This system has no 'env --default-signal', so a process started in the background would ignore signals.";
     }

@@ -8,6 +8,8 @@ namespace Membership.Registry.Tests.Endpoint;
 /// <summary>Idle connections that another process holds. The process runs this assembly as a program.</summary>
 internal sealed class IdleClients : IDisposable
 {
+    public const string Argument = "idle-clients";
+
     private const string Held = "held";
     private const string Ended = "ended";
     private const int AtOnce = 100;
@@ -22,7 +24,7 @@ internal sealed class IdleClients : IDisposable
     public static async Task<IdleClients> StartAsync(IPEndPoint endPoint, int count)
     {
         var host = Environment.GetEnvironmentVariable("DOTNET_HOST_PATH") ?? "dotnet";
-        string[] arguments = ["exec", typeof(IdleClients).Assembly.Location, $"{endPoint}", count.ToString(CultureInfo.InvariantCulture)];
+        string[] arguments = ["exec", typeof(IdleClients).Assembly.Location, Argument, $"{endPoint}", count.ToString(CultureInfo.InvariantCulture)];
         var process = Process.Start(new ProcessStartInfo(host, arguments) { RedirectStandardOutput = true, RedirectStandardInput = true })!;
         var clients = new IdleClients(process);
         await clients.ExpectAsync(Held);
@@ -49,7 +51,7 @@ internal sealed class IdleClients : IDisposable
     /// <summary>
     /// Runs in the other process. The arguments are an endpoint and a number of connections. The process ends when its standard input is closed.
     /// </summary>
-    public static async Task<int> Main(string[] args)
+    public static async Task<int> HoldAsync(string[] args)
     {
         var (endPoint, count) = (IPEndPoint.Parse(args[0]), int.Parse(args[1], CultureInfo.InvariantCulture));
         var sockets = new List<Socket>(count);

@@ -50,8 +50,7 @@ public sealed class VectorRequestTests
     private static PublicKey Key(int entry) =>
         new(Convert.FromBase64String(Entries("signed_requests").ElementAt(entry).Text("public_key")));
 
-    private static IEnumerable<JsonElement> Entries(string list) =>
-        ((IEnumerable<object[]>)VectorFile.Entries(list)).Select(row => VectorFile.Parse((string)row[0]));
+    private static IEnumerable<JsonElement> Entries(string list) => VectorFile.Entries(list).Select(row => VectorFile.Parse(row.Data));
 
     // Node ids are assigned in order, so the lower ids must be registered first.
     private static async Task RegisterAsync(ReplicaHost host, Dictionary<uint, PublicKey> keys)
