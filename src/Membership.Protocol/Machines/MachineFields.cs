@@ -1,7 +1,9 @@
 namespace Membership.Protocol.Machines;
 
 /// <summary>The JSON names that only the machine routes use.</summary>
-/// <remarks>A stream's pages are those of <c>watch_peers</c>, and a rotation has the fields of <c>rotate_node_key</c>, so the command table has those.</remarks>
+/// <remarks>
+/// A stream's pages are those of <c>watch_peers</c>, and a rotation has the fields of <c>rotate_node_key</c>, so the command table has those.
+/// </remarks>
 internal static class MachineFields
 {
     // An enrolment request, as the web defaults of System.Text.Json write an Enrolment.

@@ -43,7 +43,9 @@ internal sealed class ConnectionAdmission(SourceLimits limits, HandshakeQueue ha
         if (mayStart) await serve(connection).ConfigureAwait(false);
     }
 
-    /// <summary>Waits in the handshake queue. Returns false, and closes the connection, if the handshake would be wasted on a client that has given up.</summary>
+    /// <summary>
+    /// Waits in the handshake queue. Returns false, and closes the connection, if the handshake would be wasted on a client that has given up.
+    /// </summary>
     public async ValueTask<bool> WaitToStartAsync(ConnectionContext connection)
     {
         var arrivedAt = handshakes.Time.GetTimestamp();

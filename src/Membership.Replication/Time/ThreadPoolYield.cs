@@ -2,7 +2,9 @@ using System.Runtime.CompilerServices;
 
 namespace Membership.Replication;
 
-/// <summary>Awaiting this value continues behind all work that waits in the thread pool. Unlike <see cref="Task.Yield"/>, it ignores the caller's context.</summary>
+/// <summary>
+/// Awaiting this value continues behind all work that waits in the thread pool. Unlike <see cref="Task.Yield"/>, it ignores the caller's context.
+/// </summary>
 internal readonly struct ThreadPoolYield : INotifyCompletion
 {
     public bool IsCompleted => false;

@@ -132,7 +132,8 @@ public sealed partial class ReplicaSettingsTests : IDisposable
     public void Invalid_flag_does_not_open_the_page(string word)
     {
         var settings = ReplicaSettings.Collect(["--page", "8080", $"--page-demands-token={word}"], Variables());
-        Assert.StartsWith("page-demands-token:", Assert.Throws<FormatException>(() => DashboardPlan.Make(settings, new(null, null))).Message, StringComparison.Ordinal);
+        var error = Assert.Throws<FormatException>(() => DashboardPlan.Make(settings, new(null, null)));
+        Assert.StartsWith("page-demands-token:", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -23,7 +23,7 @@ public sealed class TransactionTests(SharedReplica shared)
         var done = await at.Admin.RunTransactionAsync(all);
 
         var (id, node) = (done.Require().IdOf(network), done.Require().IdOf(guest));
-        Assert.Equal(new NodeAddress(id, node), Assert.IsType<Admission>(done.Require().Steps[3]).Address);
+        Assert.Equal(new NodeAddress(id, node), Assert.IsType<Membership.Client.Admission>(done.Require().Steps[3]).Address);
         Assert.Equal(["b"], (await at.Admin.GetMemberTagsAsync(id, node)).Require().Tags.ToArray());
         Assert.Equal(new(Scope.Of(id, node), "port", "80", done.Revision), (await at.Admin.GetValueAsync(Scope.Of(id, node), "port")).Require());
     }
