@@ -19,7 +19,7 @@ public sealed class SpecificationTests
     [Fact]
     public void The_page_for_operators_finds_each_event_in_the_audit_trail()
     {
-        var page = Read("src", "Membership.Web", "Page", "records.js");
+        var page = Read("src", "Membership.Web", "Dashboard", "records.js");
         Assert.All(GoldenEvents.All.Values.Where(e => e is not ValueEvent), e => Assert.Contains($"\"{e.Action}\"", page, StringComparison.Ordinal));
     }
 
