@@ -25,6 +25,9 @@ internal sealed record AccessChange(string Name, NetworkInfo? Network)
 
     public HashSet<NodeId> Suspending { get; init; } = [];
 
+    /// <summary>The managers that have set a token, and become plain members.</summary>
+    public HashSet<NodeId> Demoting { get; init; } = [];
+
     /// <summary>False when a return with a join key needs no warning, as after a cleanup.</summary>
     public bool WarnsOfReturn { get; init; } = true;
 

@@ -164,7 +164,7 @@ internal sealed class AccessPreview
     private async Task ReadSecretsAsync(NetworkInfo network)
     {
         HashSet<NodeId> targets = [.. _change.Leaving, .. _change.Suspending];
-        if (targets.Count == 0 && _change.Rules is null or { IsDefault: true }) return;
+        if (targets.Count + _change.Demoting.Count == 0 && _change.Rules is null or { IsDefault: true }) return;
         var keys = await _reads.KeysAsync(Id).ConfigureAwait(false) ?? [];
         _secrets = new(_reads, _change, network, keys);
         await _secrets.ReadAsync().ConfigureAwait(false);

@@ -171,7 +171,9 @@ internal sealed partial class NetworkPlan
             throw Fault("node_id", $"it has expired, so delete it from the file, or run 'membership member set {Id} {returning} member'", returning);
 
         HashSet<NodeId> suspending = [.. _suspended.Where(node => _held.GetValueOrDefault(node) is not { IsSuspended: true })];
-        if (!HasPeerRules && suspending.Count == 0 && Changes.All(line => line.Effect == AccessEffect.None)) return;
+        NodeId?[] setters = [_info?.AdminTokenSetBy, _info?.JoinTokenSetBy];
+        HashSet<NodeId> demoting = [.. setters.OfType<NodeId>().Where(node => BecomesPlain(node) && _held.GetValueOrDefault(node)?.Role >= Role.Admin)];
+        if (!HasPeerRules && suspending.Count + demoting.Count == 0 && Changes.All(line => line.Effect == AccessEffect.None)) return;
 
         // Another join rule discards the join token, whoever has set it.
         var network = _info is null || _wanted.JoinRule is null or JoinRule.Token ? _info : _info with { JoinTokenSetBy = null };
@@ -184,6 +186,7 @@ internal sealed partial class NetworkPlan
             Joining = [.. _members.Keys.Where(node => !_held.ContainsKey(node)).Select(_basis.Joining.GetValueOrDefault).OfType<NodeInfo>()],
             RuleAfterKick = _wanted.JoinRule ?? _info?.JoinRule,
             Suspending = suspending,
+            Demoting = demoting,
             Events = events,
         };
         var preview = await AccessPreview.ReadAsync(reads, change).ConfigureAwait(false);

@@ -24,7 +24,7 @@ internal sealed class SecretEffects(OptionalReads reads, AccessChange change, Ne
     public async Task ReadAsync()
     {
         _revoked.Add(change.Events);
-        if (change.Leaving.Count + change.Suspending.Count == 0) return;
+        if (change.Leaving.Count + change.Suspending.Count + change.Demoting.Count == 0) return;
         if (keys.Count == 0 && !AffectsSetter) return;
         var isAdmin = await reads.IsAdminAsync().ConfigureAwait(false);
         _isComplete = isAdmin;
@@ -73,7 +73,8 @@ internal sealed class SecretEffects(OptionalReads reads, AccessChange change, Ne
         return _isComplete ? "stays valid" : "may be revoked or stay valid";
     }
 
-    private bool Affects(NodeId? setter) => setter is { } node && (change.Leaving.Contains(node) || change.Suspending.Contains(node));
+    private bool Affects(NodeId? setter) =>
+        setter is { } node && (change.Leaving.Contains(node) || change.Suspending.Contains(node) || change.Demoting.Contains(node));
 
     private async Task ProbeAsync(Func<Transaction, NodeId, Transaction> add)
     {

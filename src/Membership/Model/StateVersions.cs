@@ -107,4 +107,16 @@ internal static class StateVersions
 
     /// <summary>Adds join keys that require approval, and members that wait for it.</summary>
     public const uint Approval = 14;
+
+    /// <summary>Revokes a member's tokens at every departure and demotion.</summary>
+    public const uint RoleTokens = 15;
+
+    /// <summary>Gives a waiting member the expiry of the guest that decides about it.</summary>
+    public const uint GuestApprovals = 15;
+
+    /// <summary>A node needs an active membership to set its own values.</summary>
+    public const uint MemberValues = 15;
+
+    /// <summary>A condition reveals neither the values nor the changes of a node that the caller cannot see.</summary>
+    public const uint HiddenNodes = 15;
 }

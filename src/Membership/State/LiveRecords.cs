@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Membership.Legacy;
 
 namespace Membership.State;
 
@@ -55,12 +56,11 @@ internal static class LiveRecords
     public static bool IsLive(this in Tables t, NetworkId network, JoinKeyRow key, long now) =>
         key.End > now && !t.Ends.IsExpired(network, key.Creator) && !t.HaveTokensExpired(network, key.TokenSetter);
 
-    /// <summary>Returns true when a member has expired as a guest, while suspended, or by the fixed expiry of its node. Its tokens end with it.</summary>
+    /// <summary>Returns true when a member has expired, so that its tokens have ended although the sweep has not revoked them yet.</summary>
     public static bool HaveTokensExpired(this in Tables t, NetworkId network, NodeId setter)
     {
         if (setter.IsNobody || !t.Ends.IsExpired(network, setter) || !t.Members.Contains(network, setter)) return false;
-        if (t.IsSuspended(network, setter)) return true;
-        return t.Ends.ImposedEndOf(network, setter) != ExpiryTables.Never || (t.Ends.Nodes.TryGetValue(setter, out var end) && end.Fixed <= t.Ends.FixedNow);
+        return t.Ends.StateVersion >= StateVersions.RoleTokens || Version14Expiry.EndsTokens(t, network, setter);
     }
 
     /// <summary>Counts the expired members of live networks in the indexes.</summary>

@@ -48,7 +48,7 @@ internal sealed partial class MembershipModel
     }
 
     private bool DoTokensEndWith(ModelNetwork network, ModelMember departing) => HasGuests && (IsExpired(departing)
-        ? departing.ImposedEnd is not null || Node(new(departing.Node))!.FixedEnd <= Time
+        ? Version >= 15 || departing.ImposedEnd is not null || Node(new(departing.Node))!.FixedEnd <= Time
         : departing.ImposedEnd is not null && (Version >= 13 || ImposedEndOfActor(network) is not null));
 
     private void EndTokens(ModelNetwork network, uint node)

@@ -91,7 +91,7 @@ internal sealed partial class MembershipModel
         var pair = Node(new(node))!.Key;
         if (Version >= 13 && Kept.Find(pair, network.Id) is null) Kept.Keep(pair, network.Id, member.ImposedEnd, member.ExpirySetter);
         var isRemoved = Version >= 14 && (departure.IsByCaller || departure.IsCleanup);
-        if (isRemoved || IsSuspended(network, node) || DoTokensEndWith(network, member)) EndTokens(network, node);
+        if (Version >= 15 || isRemoved || IsSuspended(network, node) || DoTokensEndWith(network, member)) EndTokens(network, node);
         network.Members.Remove(member);
         EndValuesWithoutScope();
         DropKeysOf(network, node, "creator_left");
@@ -158,7 +158,7 @@ internal sealed partial class MembershipModel
         return Code.Ok;
     }
 
-    /// <summary>Changes a role. A demotion also removes the invites and the join keys that the member created in this network.</summary>
+    /// <summary>Changes a role. A demotion also removes the tokens, invites and join keys that the member created in this network.</summary>
     private void ChangeRole(ModelNetwork network, ModelMember member, Role role, string? cause = null)
     {
         List<(string, object)> attributes =
@@ -170,6 +170,7 @@ internal sealed partial class MembershipModel
         member.Role = role;
         if (role != Role.Member) return;
 
+        if (Version >= 15) EndTokens(network, member.Node);
         DropSentIn(network, member.Node, "inviter_demoted");
         DropKeysOf(network, member.Node, "creator_demoted");
     }

@@ -195,14 +195,19 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         ],
         ["AccessEndsProperties"] =
         [
-            new("rule: a guest saves its tokens by leaving", "Membership/Mutations/Rules/MemberTokens.cs", "Guest.EndOf(c, network, node)", "!ON && ..."),
+            new(
+                "rule: a guest saves its tokens by leaving", Rules + "Departure.cs", "MemberTokens.Revoke(c, network, node);",
+                "if (!ON || !c.Actor.Is(node)) ..."),
         ],
         ["NodeExpiryProperties"] =
         [
             new(
                 "rule: the expiry of a node makes a guest", Rules + "Guest.cs", "c.State.Tables.Ends.ImposedEndOf(network, node)",
                 "Math.Min(ON ? c.State.EndOfNode(node).Fixed : ExpiryTables.Never, ...)"),
-            new("rule: tokens outlast the expiry of a node", "Membership/State/LiveRecords.cs", "end.Fixed <= t.Ends.FixedNow", "!ON && ..."),
+            new(
+                "rule: tokens outlast the expiry of a node", Rules + "Departure.cs",
+                "c.StateVersion >= StateVersions.RoleTokens || Version14Tokens.EndWithDeparture(c, network, node)",
+                "(!ON || c.Actor.Kind != ActorKind.System) && (...)"),
         ],
         ["SetterProperties"] =
         [

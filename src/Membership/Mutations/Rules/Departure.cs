@@ -14,7 +14,7 @@ internal static class Departure
         if (c.StateVersion == 11) Version11KeyMemory.NoteDeparture(c, network, node);
         if (c.StateVersion >= StateVersions.Guests) Removals.NoteDeparture(c, network, node, member, ending);
         if (c.StateVersion >= StateVersions.KeptExpiries) KeptExpiries.NoteDeparture(c.State, network, node, member);
-        if (MemberTokens.EndWithDeparture(c, network, node)) MemberTokens.Revoke(c, network, node);
+        if (c.StateVersion >= StateVersions.RoleTokens || Version14Tokens.EndWithDeparture(c, network, node)) MemberTokens.Revoke(c, network, node);
         c.State.RemoveMember(network, node, member);
         InviteRemoval.SentBy(c, node, network, inviteCause);
         if (member.Role >= Role.Admin) JoinKeyRemoval.CreatedBy(c, node, network, JoinKeyCause.CreatorLeft);

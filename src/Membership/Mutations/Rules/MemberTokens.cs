@@ -1,11 +1,10 @@
 using Membership.Events;
-using Membership.Legacy;
 using Membership.State;
 
 namespace Membership.Mutations;
 
 /// <summary>Handles the tokens that a member has set, and the join keys that its admin token has created. The member knows these secrets.</summary>
-/// <remarks>Source: reference/admission.md, guests.</remarks>
+/// <remarks>Source: reference/admission.md, token revocation.</remarks>
 internal static class MemberTokens
 {
     /// <summary>Returns a token that the actor sets now. A network's admin token acts for the node that has set it.</summary>
@@ -14,18 +13,6 @@ internal static class MemberTokens
         if (c.StateVersion < StateVersions.ImposedEnds) return new(c.Revision, token);
         var setter = c.Actor.Kind == ActorKind.NetworkAdmin ? network.AdminToken!.Value.Setter : c.Actor.Node;
         return new(c.Revision, token) { Setter = setter };
-    }
-
-    /// <summary>Returns true when the tokens of a member end with its present departure.</summary>
-    /// <remarks>After a guest has gone, nothing would revoke its tokens at its expiry. Paused tokens must not resume, either.</remarks>
-    public static bool EndWithDeparture(MutationContext c, NetworkId network, NodeId node)
-    {
-        if (c.StateVersion < StateVersions.KeptExpiries) return c.StateVersion == 12 && Version12Tokens.EndWithDeparture(c, network, node);
-        var isRemoved = c.Actor.Kind != ActorKind.System && !c.Actor.Is(node);
-        if (isRemoved && c.StateVersion >= StateVersions.RemovedTokens) return true;
-        return Guest.EndOf(c, network, node) != ExpiryTables.Never
-            || c.State.Tables.HaveTokensExpired(network, node)
-            || c.State.Tables.IsSuspended(network, node);
     }
 
     /// <summary>Revokes the tokens that a member has set, and the join keys that they have created.</summary>

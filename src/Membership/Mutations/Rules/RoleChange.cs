@@ -13,11 +13,12 @@ internal static class RoleChange
         c.Emit(new MemberPromoted(network, node, member.Role, cause));
     }
 
-    /// <summary>Turns an admin into a plain member, and removes its invites and join keys.</summary>
+    /// <summary>Turns an admin into a plain member, and removes its tokens, invites and join keys.</summary>
     public static void Demote(MutationContext c, NetworkId network, NodeId node, in Member member, string? cause = null)
     {
         c.State.ChangeMember(network, node, member with { Role = Role.Member });
         c.Emit(new MemberDemoted(network, node, member.Role, cause));
+        if (c.StateVersion >= StateVersions.RoleTokens) MemberTokens.Revoke(c, network, node);
         InviteRemoval.SentBy(c, node, network, InviteRevokeCause.InviterDemoted);
         JoinKeyRemoval.CreatedBy(c, node, network, JoinKeyCause.CreatorDemoted);
     }
