@@ -50,6 +50,14 @@ public sealed record SetMemberSuspended(NetworkId Network, NodeId Target, bool S
         if (member.Role >= Role.Admin && RoleGate.ActsAsAdmin(c, Network)) return Code.CannotKickAdmin;
 
         Suspension.Set(c, Network, Target, Suspended);
+        if (member.AwaitsApproval && c.StateVersion >= StateVersions.GuestApprovals) PassOnExpiry(c);
         return Code.Ok;
+    }
+
+    // Both decisions pass it on. Otherwise a guest could suspend the waiting member, and then resume it like any other.
+    private void PassOnExpiry(MutationContext c)
+    {
+        if (Guest.EndOfActor(c, Network) >= Guest.EndOf(c, Network, Target)) return;
+        Admission.Limit(c, Network, Target, Guest.SponsorOfActor(c), ExpiryTables.Never);
     }
 }

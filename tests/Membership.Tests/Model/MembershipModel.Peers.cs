@@ -45,7 +45,11 @@ internal sealed partial class MembershipModel
         if (m.Suspended && target.Role == Role.Owner) return Code.CannotKickOwner;
         if (target.Role != Role.Member && ActsAsAdminOf(network)) return Code.CannotKickAdmin;
 
+        var wasWaiting = target.AwaitsApproval;
         Suspend(network, target, m.Suspended);
+        if (Version < 15 || !wasWaiting || ImposedEndOfActor(network) is not { } end || target.ImposedEnd <= end) return Code.Ok;
+        target.ExpirySetter = Recorded(SetterKind.Node, new(Sponsor));
+        GiveEnd(network, target, end);
         return Code.Ok;
     }
 
