@@ -102,10 +102,20 @@ public sealed partial class Viewer
         (name is null || key.Name == name) && (key.Scope.Network is not { } network || _state.Tables.Networks.ContainsKey(network))
         && !_state.Tables.Ends.IsExpired(key.Scope.Network ?? default, key.Scope.Node ?? default) && MayRead(key.Scope, key.Name);
 
-    private Code FindScope(Scope scope) => scope.Network is { } network && !TrySee(network, out _) ? Code.NetworkNotFound : Access.Find(_state.Tables, scope);
+    private Code FindScope(Scope scope) => scope switch
+    {
+        { Network: { } network } when !TrySee(network, out _) => Code.NetworkNotFound,
+        { Network: null, Node: { } node } when IsStrangerTo(node) => Code.NodeNotFound,
+        _ => Access.Find(_state.Tables, scope),
+    };
 
-    private bool MayRead(Scope scope, string name) =>
-        IsAdmin || Access.Grants(_state.Tables, _requester, scope, _state.Tables.Values.DeclarationOf(name)?.Readers, _access == DirectoryAccess.Open);
+    private bool MayRead(Scope scope, string name)
+    {
+        if (IsAdmin) return true;
+        var readers = _state.Tables.Values.DeclarationOf(name)?.Readers;
+        if (!Access.Grants(_state.Tables, _requester, scope, readers, _access == DirectoryAccess.Open)) return false;
+        return scope is not { Network: null, Node: { } node } || MaySee(node);
+    }
 
     private QueryResult<StoredValue> ValueAt(in ValueKey key) => _state.Tables.Values.Rows.TryGetValue(key, out var row)
         ? QueryResult<StoredValue>.Ok(new(key.Scope, key.Name, row.Content, row.Revision))

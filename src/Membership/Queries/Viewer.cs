@@ -10,7 +10,7 @@ public enum DirectoryAccess
 {
     /// <summary>
     /// Registry admins see everything. A network and its members' nodes are visible to those members and to the network's admin token. A node is also visible
-    /// to itself, and to those who manage its invite or join request.
+    /// to itself, and to those who manage its join request.
     /// </summary>
     Members = 0,
 
@@ -114,6 +114,12 @@ public sealed partial class Viewer
         _state.Tables.Networks.TryGetValue(id, out network!) && MaySee(network);
 
     private bool MaySee(Network network) => _access == DirectoryAccess.Open || Access.MaySee(_state.Tables, _requester, network);
+
+    private bool MaySee(NodeId node) => !IsStrangerTo(node) && !IsHiddenByPeerRules(node);
+
+    private bool IsStrangerTo(NodeId node) => _access != DirectoryAccess.Open && NodeAccess.IsStranger(_state.Tables, _requester, node, LiveSince);
+
+    private bool IsHiddenByPeerRules(NodeId node) => NodeAccess.IsHiddenByPeerRules(_state.Tables, _requester, node);
 
     /// <summary>
     /// Returns <see cref="Code.Ok"/> when the viewer manages the network. The managers are the owner and the admins of the network, the holder of the network's

@@ -5,15 +5,27 @@ namespace Membership.State;
 internal static class Access
 {
     /// <summary>Returns true when the actor may see the network while the directory is closed.</summary>
-    public static bool MaySee(in Tables tables, Actor? actor, Network network) => network.JoinRule == JoinRule.Open || actor switch
+    public static bool MaySee(in Tables tables, Actor? actor, Network network) =>
+        network.JoinRule == JoinRule.Open || actor is { IsAdmin: true } || (actor is { } known && IsInside(tables, known, network.Id));
+
+    /// <summary>Returns true for an active member of the network, and for its admin token unless that is paused.</summary>
+    public static bool IsInside(in Tables tables, Actor actor, NetworkId network) => actor.Kind switch
     {
-        { IsAdmin: true } => true,
-        { Kind: ActorKind.NetworkAdmin } token => token.Network == network.Id && !tables.IsPausedToken(token),
-        { Kind: ActorKind.Node } node => tables.HasActiveMember(network.Id, node.Node),
+        ActorKind.NetworkAdmin => actor.Network == network && !tables.IsPausedToken(actor),
+        ActorKind.Node => tables.HasActiveMember(network, actor.Node),
         _ => false,
     };
 
+    /// <summary>Returns true for the network's owner, admins and admin token, unless they are suspended.</summary>
+    public static bool Manages(in Tables tables, Actor actor, NetworkId network)
+    {
+        // The members of a deleted network stay in the state for some entries, but their roles have ended.
+        if (!tables.Networks.ContainsKey(network) || !IsInside(tables, actor, network)) return false;
+        return actor.Kind == ActorKind.NetworkAdmin || (tables.TryGetMember(network, actor.Node, out var member) && member.Role >= Role.Admin);
+    }
+
     /// <summary>Returns true when the actor has the given level for the values of a scope.</summary>
+    /// <remarks>The reader of a node's value must also see the node, see <see cref="NodeAccess"/>.</remarks>
     /// <param name="tables">The state.</param>
     /// <param name="actor">The caller.</param>
     /// <param name="scope">The scope.</param>
@@ -47,14 +59,6 @@ internal static class Access
         return !tables.IsSuspended(network, holder) && Peering.HasSeenTag(tables, Peering.SightOf(tables, network, node), network, holder);
     }
 
-    private static bool IsHolder(in Tables tables, Actor actor, Scope scope)
-    {
-        if (scope.Node is { } node && actor.Is(node)) return true;
-
-        // The members of a deleted network stay in the state for some entries, but their roles have ended.
-        if (scope.Network is not { } network || !tables.Networks.ContainsKey(network)) return false;
-        return actor.Kind == ActorKind.NetworkAdmin
-            ? actor.Network == network && !tables.IsPausedToken(actor)
-            : tables.TryGetMember(network, actor.Node, out var member) && member.Role >= Role.Admin && !tables.IsSuspended(network, actor.Node);
-    }
+    private static bool IsHolder(in Tables tables, Actor actor, Scope scope) =>
+        (scope.Node is { } node && actor.Is(node)) || (scope.Network is { } network && Manages(tables, actor, network));
 }

@@ -32,7 +32,7 @@ public sealed class PeerTests(SharedReplica shared)
         (await at.Admin.RunTransactionAsync(new Transaction().SetValue(peer.Id, name, "here").SetMemberTags(network, peer.Id, ["web"]))).Require();
         var changed = Assert.Single((await NextAsync(updates)).Peers);
         Assert.Equal(("here", "web"), (changed.ValueOf(name).ToString(), Assert.Single(changed.Networks).Tags[0]));
-        Assert.Equal(Code.NotAuthorized, (await at.As(owner).GetValueAsync(stranger.Id, name)).Code);
+        Assert.Equal(Code.NodeNotFound, (await at.As(owner).GetValueAsync(stranger.Id, name)).Code);
         Assert.Equal((true, false), ((await at.As(owner).ArePeersAsync(owner.Id, peer.Id)).Require(), (await at.Admin.ArePeersAsync(owner.Id, stranger.Id)).Require()));
 
         var key = TestNode.NewKey();
@@ -44,7 +44,7 @@ public sealed class PeerTests(SharedReplica shared)
         if (way == Way.Embedded) (await at.Admin.RotateNodeKeyAsync(owner.Id, TestNode.NewKey())).Require();
         (await at.Admin.KickMemberAsync(network, peer.Id)).Require();
         Assert.Equal(peer.Id, Assert.Single((await waiting).Removed));
-        Assert.Equal(Code.NotAuthorized, (await at.As(owner).GetValueAsync(peer.Id, name)).Code);
+        Assert.Equal(Code.NodeNotFound, (await at.As(owner).GetValueAsync(peer.Id, name)).Code);
 
         // The cursor continues at other handlers, with the changes merged.
         await using var second = await Entrance.OpenAsync(shared.Host, way);

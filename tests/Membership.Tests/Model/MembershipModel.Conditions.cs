@@ -45,6 +45,7 @@ internal sealed partial class MembershipModel
 
     private bool MayKnow(Condition condition) => condition switch
     {
+        { Scope: (null, { } node) } and ({ Name: not null } or { Kind: ConditionKind.Unchanged }) when Version >= 15 && !SeesNode(node) => false,
         { Name: { } name } => HasLevel(RulesOf(name).Readers, condition.Scope),
         { Scope.Network: { } network } when Network(network) is null => true,
         { Scope: ({ } network, { } member) } => _actor.Is(member) || IsViewer(network),

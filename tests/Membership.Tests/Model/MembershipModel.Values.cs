@@ -117,6 +117,18 @@ internal sealed partial class MembershipModel
     private bool IsViewer(NetworkId network) =>
         IsAdmin || HasActiveTokenOf(network) || Network(network)?.JoinRule == JoinRule.Open || ActorAsMember(network) is not null;
 
+    private bool SeesNode(NodeId node)
+    {
+        if (IsAdmin || _actor.Is(node)) return true;
+        var own = Networks.FindAll(network => network.Member(node.Value) is not null);
+        var isKnown = own.Exists(network => HasActiveTokenOf(new(network.Id)) || ActorAsMember(new(network.Id)) is not null)
+            || Networks.Exists(network => HasAsked(network, node.Value) && Manages(network));
+        var restricting = own.FindAll(network => network.Pairs is not ["*:*"]);
+        return isKnown && (restricting is [] || restricting.Exists(Manages) || IsPeer(Scope.Of(node)));
+
+        bool Manages(ModelNetwork network) => IsHolder(Scope.Of(new NetworkId(network.Id)));
+    }
+
     private bool HasActiveTokenOf(NetworkId network) => IsNetworkAdminOf(network) && !HasPausedToken;
 
     private ModelMember? ActorAsMember(NetworkId network) =>

@@ -60,13 +60,21 @@ internal static class ConditionRules
     public static ulong?[] FindLastChanges(Draft state, IEnumerable<Condition> conditions) =>
         [.. conditions.Select(condition => FindLastChange(state, condition))];
 
-    // A condition must not reveal more than a query. Nodes and the existence of a network are public.
+    // A condition must not reveal more than a query. The existence of a node or a network is public, because other mutations reveal it.
     private static bool MayKnow(MutationContext c, Condition condition)
     {
         var (tables, scope) = (c.State.Tables, condition.Scope);
+        var asksOnlyExistence = condition is { Name: null, Kind: not ConditionKind.Unchanged };
+        if (!asksOnlyExistence && scope is { Network: null, Node: { } subject } && IsHidden(c, subject)) return false;
         if (condition.Name is { } name) return Access.Grants(tables, c.Actor, scope, tables.Values.DeclarationOf(name)?.Readers);
         if (scope.Network is not { } id || !c.State.TryGetNetwork(id, out var network)) return true;
         return (scope.Node is { } node ? c.Actor.Is(node) : condition.Kind != ConditionKind.Unchanged) || Access.MaySee(tables, c.Actor, network);
+    }
+
+    private static bool IsHidden(MutationContext c, NodeId node)
+    {
+        if (c.StateVersion < StateVersions.HiddenNodes) return false;
+        return NodeAccess.IsStranger(c.State.Tables, c.Actor, node, c.State.LiveSince) || NodeAccess.IsHiddenByPeerRules(c.State.Tables, c.Actor, node);
     }
 
     // Returns the latest revision at which the object can have changed; null when it does not exist.
