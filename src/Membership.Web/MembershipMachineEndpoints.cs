@@ -38,8 +38,8 @@ public static class MembershipMachineEndpoints
         MembershipEnrolmentEndpoints.MapRenewal(routes, MachineRoutes.Renewal, machines.RenewAsync);
         MembershipPeerEndpoints.Map(routes, MachineRoutes.Peers, new(machines.Rendering));
         Map(HttpMethods.Put, MachineRoutes.Value, machines.PublishAsync, "Sets a value of a node.");
-        Map(HttpMethods.Put, MachineRoutes.Key, machines.RotateAsync, "Replaces the key of a node.").WithMetadata(RoutePolicy.AdmitsSuspended);
-        Map(HttpMethods.Post, MachineRoutes.Logout, machines.LeaveAsync, "Deregisters a node.").WithMetadata(RoutePolicy.AdmitsSuspended);
+        Map(HttpMethods.Put, MachineRoutes.Key, machines.RotateAsync, "Replaces the key of a node.").WithMetadata(RoutePolicy.AdmitsAnyNode);
+        Map(HttpMethods.Post, MachineRoutes.Logout, machines.LeaveAsync, "Deregisters a node.").WithMetadata(RoutePolicy.AdmitsAnyNode);
         return routes;
 
         IEndpointConventionBuilder Map(string method, string pattern, RequestDelegate serve, string summary)

@@ -101,7 +101,7 @@ public static class MembershipPeerEndpoints
         RequestDelegate follow = context => commands.FollowPeersAsync(context, route);
         var mapped = endpoints.MapGet(pattern, follow);
         mapped.Add(RouteDescriptions.DescribePeers);
-        return mapped.WithMetadata(new NoBody(), PeerRequests.Route, RoutePolicy.AdmitsSuspended).RequireNodeSignature();
+        return mapped.WithMetadata(new NoBody(), PeerRequests.Route, RoutePolicy.AdmitsAnyNode).RequireNodeSignature();
     }
 
     private sealed class NoBody : IRequestSizeLimitMetadata

@@ -32,6 +32,12 @@ public static class MembershipRouteConventions
         return routes;
     }
 
+    /// <inheritdoc cref="AllowNonMembersAttribute"/>
+    /// <param name="routes">The routes. They still need <c>RequireAuthorization</c>.</param>
+    /// <returns>The routes.</returns>
+    public static TBuilder AllowNonMembers<TBuilder>(this TBuilder routes)
+        where TBuilder : IEndpointConventionBuilder => routes.WithMetadata(new AllowNonMembersAttribute());
+
     /// <summary>
     /// Responds to a <see cref="MembershipRequestException"/> with problem details (RFC 9457), so that the routes can call
     /// <see cref="ClientOutcome{T}.Require"/>. The details have the status of the code, the member <c>code</c>, and <c>field</c>, <c>step</c>, <c>condition</c>

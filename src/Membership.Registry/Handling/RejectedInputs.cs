@@ -63,6 +63,7 @@ internal sealed class RejectedInputs(MembershipReplica replica, TimeProvider tim
     {
         Code.ValueNameInvalid => $"got {Quote(name)}",
         Code.ValueInvalid or Code.ValueNotUnique => $"value {Quote(name)}",
+        Code.NotAMember when scope.Network is null => "a node needs an active membership in some network to store its own values",
 
         // Only admins may read declarations.
         Code.NotAuthorized when caller is { IsAdmin: true } => DescribeScopes(scope, name),

@@ -90,4 +90,10 @@ internal static partial class RegistryLog
     /// <summary>A machine has received an IP address. The audit trail does not record which one.</summary>
     [LoggerMessage(315, LogLevel.Information, "Allocated {Address} to node {Node} in network {Network}.")]
     public static partial void AddressAllocated(this ILogger logger, string address, NodeId node, NetworkId network);
+
+    /// <summary>A node without an active membership has called a route that does not admit it.</summary>
+    [OperatorAction("Nothing, if the machine was declined or removed. Logged once a minute per route.")]
+    [LoggerMessage(316, LogLevel.Information,
+        "Rejected node {Node} on {Route}, because it has no active membership. If this route is for joining a network, call AllowNonMembers on it.")]
+    public static partial void NonMemberRejected(this ILogger logger, NodeId node, string route);
 }

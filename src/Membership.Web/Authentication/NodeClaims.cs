@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Security.Claims;
 using Membership.Client;
-using Membership.Queries;
 
 namespace Membership.Web;
 
@@ -26,8 +25,8 @@ public static class NodeClaims
         return Actor.ForNode(NodeOf(identity), ulong.Parse(identity.FindFirst(KeyVersion)!.Value, CultureInfo.InvariantCulture));
     }
 
-    internal static void Add(ClaimsIdentity identity, NodeAnswer node) =>
-        identity.AddClaims([.. ClaimsOf(node.Id), new(KeyVersion, node.KeyVersion.ToString(CultureInfo.InvariantCulture))]);
+    internal static void Add(ClaimsIdentity identity, NodeId node, ulong keyVersion) =>
+        identity.AddClaims([.. ClaimsOf(node), new(KeyVersion, keyVersion.ToString(CultureInfo.InvariantCulture))]);
 
     // The role is not a claim of the standard type, because it holds in one network only.
     internal static void Add(ClaimsIdentity identity, MemberCertificate member) => identity.AddClaims(

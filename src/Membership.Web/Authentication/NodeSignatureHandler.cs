@@ -20,7 +20,8 @@ namespace Membership.Web.Authentication;
 
 /// <summary>Accepts the current key of a node. The sessions of the state machine detect a replay at any replica.</summary>
 internal sealed class NodeSignatureHandler(
-    IOptionsMonitor<NodeSignatureOptions> options, ILoggerFactory loggers, UrlEncoder encoder, MembershipReplica replica, HttpAdmission admission)
+    IOptionsMonitor<NodeSignatureOptions> options, ILoggerFactory loggers, UrlEncoder encoder, MembershipReplica replica, HttpAdmission admission,
+    RouteCheck routes)
     : SignedRequestHandler<NodeSignatureOptions>(options, loggers, encoder)
 {
     // The state machine knows a signature by this client, to which its second is added.
@@ -36,9 +37,8 @@ internal sealed class NodeSignatureHandler(
     private static readonly Refusal WrongClock = new(Code.Unavailable, "The clock of this host is wrong. Send the request again with a new signature.");
     private static readonly Refusal OtherRegistry = new(Code.WrongCluster, $"The request is rejected, because {ForeignCursors.Refusal.Detail}.");
     private static readonly Refusal LostAccess = new(Code.NotAMember, $"The request is rejected, because {MemberCondition.Lost.Detail}.");
-    private static readonly Refusal Suspended = new(Code.Suspended, "The node is suspended. It can only renew its lease and follow its peers.");
 
-    private bool _isSuspended;
+    private Signer? _signer;
 
     protected override string Header => SignatureBase.InputHeader;
 
@@ -71,14 +71,13 @@ internal sealed class NodeSignatureHandler(
         var read = await reading;
         if (read.Code == Code.Unavailable) return Unavailable;
         if (PeerRequests.IsForOtherRegistry(Context, replica, isSignerKnown: read.Answer is not null)) return OtherRegistry;
-        if (read.Answer is not { } node) return Unknown;
-        NodeClaims.Add(identity, node);
-        _isSuspended = node.IsSuspended;
+        if (read.Answer is not { } signer) return Unknown;
+        NodeClaims.Add(identity, signer.Node, signer.KeyVersion);
+        _signer = signer;
         return null;
     }
 
-    protected override ValueTask<Refusal?> CheckRouteAsync() =>
-        new(_isSuspended && Context.GetEndpoint()?.Metadata.Contains(RoutePolicy.AdmitsSuspended) is not true ? Suspended : null);
+    protected override ValueTask<Refusal?> CheckRouteAsync() => new(routes.Run(Context, _signer!));
 
     protected override Task HandleForbiddenAsync(AuthenticationProperties properties) =>
         PeerRequests.HasLostAccess(Context) ? RefusalAnswer.WriteAsync(Context, LostAccess) : base.HandleForbiddenAsync(properties);
@@ -106,11 +105,12 @@ internal sealed class NodeSignatureHandler(
         };
     }
 
-    // A node that is suspended in each of its networks counts as suspended.
-    private static QueryResult<NodeAnswer> FindSigner(MembershipState state, (PublicKey Key, long Now) of)
+    private static QueryResult<Signer> FindSigner(MembershipState state, (PublicKey Key, long Now) of)
     {
-        var found = new Viewer(state, Actor.Admin()).At(of.Now).GetNode(new CredentialRecords(state).FindNode(of.Key) ?? NodeId.Nobody);
-        if (found.Answer is not { Networks.IsEmpty: false } node) return found;
-        return node.Networks.All(network => state.Tables.IsSuspended(network, node.Id)) ? found with { Answer = node with { IsSuspended = true } } : found;
+        var present = state.AsOf(of.Now);
+        var id = new CredentialRecords(state).FindNode(of.Key) ?? NodeId.Nobody;
+        return present.Tables.TryGetNode(id, out var node)
+            ? QueryResult<Signer>.Ok(new(id, node.KeyVersion, present.Tables.CheckActiveAnywhere(id), present.Tables.IsSuspended(id)))
+            : QueryResult<Signer>.Rejected(Code.NodeNotFound);
     }
 }

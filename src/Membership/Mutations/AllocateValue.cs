@@ -49,7 +49,7 @@ public sealed record AllocateValue(Scope Scope, string Name, uint First, uint La
 
     internal override Code Apply(MutationContext c)
     {
-        if (ValueGate.Check(c, Scope, Name, out var declaration) is var gate and not Code.Ok) return gate;
+        if (ValueGate.CheckStore(c, Scope, Name, out var declaration) is var gate and not Code.Ok) return gate;
         if (declaration is not { Unique: true }) return Code.ValueNotUnique;
         if (c.State.Tables.Values.Rows.TryGetValue(new(Scope, Name), out var row)) return AnswerHeld(c, row);
 

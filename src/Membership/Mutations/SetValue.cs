@@ -56,7 +56,7 @@ public sealed record SetValue(Scope Scope, string Name, ValueContent Content) : 
     /// <summary>Stores the value for a command. The audit record of a quiet value names that command.</summary>
     internal Code ApplyFor(MutationContext c, MutationKind command)
     {
-        if (ValueGate.Check(c, Scope, Name, out var declaration) is var gate and not Code.Ok) return gate;
+        if (ValueGate.CheckStore(c, Scope, Name, out var declaration) is var gate and not Code.Ok) return gate;
         if (declaration?.Allows(Scope) is false) return Code.NotAuthorized;
         if (CheckContent(c.Limits, declaration) is var content and not Code.Ok) return content;
 

@@ -51,7 +51,8 @@ public sealed class ValueTests(RunningCluster cluster)
     [RunsCommand("value find")]
     public async Task A_unique_value_is_found_by_its_content()
     {
-        var (first, second) = (await cluster.RegisterAsync(), await cluster.RegisterAsync());
+        var (network, first) = await cluster.CreateAsync();
+        var second = await cluster.JoinAsync(network);
         (await cluster.RunAsync("value declare hostname --unique --writers holder --scopes node")).Succeeded();
         Assert.Contains(["hostname", "yes", "admins", "holder", "0", "no", "node"], (await cluster.RunAsync("value declarations")).Succeeded().Rows());
 

@@ -41,6 +41,11 @@ public sealed class ValueTests(SharedReplica shared)
         (await at.Admin.DeclareValueAsync(declaration)).Require();
 
         Assert.Contains(declaration, (await at.Admin.ListValueDeclarationsAsync()).Require().ToArray());
+        var early = await at.As(holder).SetValueAsync(holder.Id, name, "gate");
+        Assert.Contains("active membership", Assert.Throws<MembershipRequestException>(() => early.Require()).Message, StringComparison.Ordinal);
+
+        var (network, _) = await at.CreateAsync();
+        foreach (var node in new[] { holder, other }) (await at.Admin.JoinNetworkAsync(node.Id, network)).Require();
         Assert.False((await at.As(holder).SetValueAsync(holder.Id, name, "gate")).Require().Existing);
         Assert.Equal(Code.NotAuthorized, (await at.As(other).RemoveValueAsync(holder.Id, name)).Code);
         Assert.Equal(Code.ValueTaken, (await at.As(other).SetValueAsync(other.Id, name, "gate")).Code);

@@ -14,7 +14,7 @@ using Microsoft.Extensions.Options;
 namespace Membership.Registry.Tests.Manual;
 
 /// <summary>Calls every route that a page maps, because a type without JSON metadata fails only when a response is written.</summary>
-internal sealed partial class ExampleRoutes(WebApplication app, HttpClient http, Enrolment enrolment, NetworkId network)
+internal sealed partial class ExampleRoutes(WebApplication app, HttpClient http, Enrolment enrolment, NetworkId network, NetworkId inviting)
 {
     private const string NetworkName = "routes";
 
@@ -32,11 +32,13 @@ internal sealed partial class ExampleRoutes(WebApplication app, HttpClient http,
         using var key = NodeKey.FromSeed(RandomNumberGenerator.GetBytes(NodeKey.SeedBytes));
         var caller = (await membership.EnrolNodeAsync(key, joinKey)).Require().Node;
         (await membership.PromoteMemberAsync(network, caller)).Require();
+        var inviting = (await membership.CreateNetworkAsync(new() { Creator = new(1), Name = "inviting" })).Require().Network;
+        (await membership.InviteToNetworkAsync(inviting, new(1), caller)).Require();
 
         using var http = new HttpClient(new NodeSigningHandler(key, new SocketsHttpHandler { UseProxy = false })) { BaseAddress = new(app.Urls.First()) };
         var signatures = app.Services.GetRequiredService<IOptionsMonitor<NodeSignatureOptions>>().Get(NodeSignatureOptions.Scheme);
         http.DefaultRequestHeaders.Host = signatures.Hosts.FirstOrDefault();
-        var routes = new ExampleRoutes(app, http, Enrolment.Create(key, joinKey, "alpha"), network);
+        var routes = new ExampleRoutes(app, http, Enrolment.Create(key, joinKey, "alpha"), network, inviting);
         await routes.ExpectAsync(status => status is HttpStatusCode.OK or HttpStatusCode.NoContent);
 
         // Rejections have bodies too.
@@ -64,7 +66,8 @@ internal sealed partial class ExampleRoutes(WebApplication app, HttpClient http,
     private HttpRequestMessage RequestFor(RouteEndpoint route)
     {
         var method = HttpMethod.Parse(route.Metadata.GetMetadata<HttpMethodMetadata>()?.HttpMethods[0] ?? "GET");
-        var path = route.RoutePattern.RawText!.Replace("{network}", $"{network}").Replace("{name}", NetworkName).Replace("{node}", "2");
+        var named = route.RoutePattern.RawText == "/invites/{network}" ? inviting : network;
+        var path = route.RoutePattern.RawText!.Replace("{network}", $"{named}").Replace("{name}", NetworkName).Replace("{node}", "2");
         var query = $"?at=192.0.2.9:51820&key={Uri.EscapeDataString($"{enrolment.PublicKey}")}";
         if (method == HttpMethod.Put) return new(method, path + query) { Content = new StringContent("\"192.0.2.9:51820\"") };
         return new(method, path + query) { Content = method == HttpMethod.Post ? JsonContent.Create(enrolment, BodyJson.Default.Enrolment) : null };

@@ -46,7 +46,7 @@ public sealed class NodeSignatureTests
         await using var service = await StartAsync(cluster.Leader, _ => { });
         var seed = new byte[NodeKey.SeedBytes];
         using var key = NodeKey.Create(seed);
-        (await cluster.Client.RegisterNodeAsync(key.PublicKey)).Require();
+        await AdmitAsync(cluster, (await cluster.Client.RegisterNodeAsync(key.PublicKey)).Require().Node);
         var folder = Directory.CreateTempSubdirectory("membership-npm-");
         try
         {
@@ -76,7 +76,7 @@ public sealed class NodeSignatureTests
     {
         await using var cluster = await MembershipTestCluster.StartAsync(1);
         await using var service = await StartAsync(cluster.Leader, _ => { });
-        var node = await cluster.AddNodeAsync();
+        var node = await AddMemberAsync(cluster);
         var before = (await cluster.ReadAsync()).Revision;
         using var http = new HttpClient(new NodeSigningHandler(node.Key, new SocketsHttpHandler())) { BaseAddress = service.Address };
         http.DefaultRequestHeaders.Add("Idempotency-Key", "seven");
@@ -99,7 +99,7 @@ public sealed class NodeSignatureTests
     {
         await using var cluster = await MembershipTestCluster.StartAsync(1);
         await using var service = await StartAsync(cluster.Leader);
-        var key = (await cluster.AddNodeAsync()).Key;
+        var key = (await AddMemberAsync(cluster)).Key;
         var (post, get) = (await SignAsync(key, cluster.Time, "/echo?a=1", "hello"), await SignAsync(key, cluster.Time));
         var input = post.Headers["Signature-Input"];
         var revision = (await cluster.ReadAsync()).Revision;
@@ -129,7 +129,7 @@ public sealed class NodeSignatureTests
     {
         await using var cluster = await MembershipTestCluster.StartAsync(1);
         await using var service = await StartAsync(cluster.Leader);
-        var (key, now) = ((await cluster.AddNodeAsync()).Key, cluster.Time.GetUtcNow().ToUnixTimeSeconds());
+        var (key, now) = ((await AddMemberAsync(cluster)).Key, cluster.Time.GetUtcNow().ToUnixTimeSeconds());
         (string Name, string Value)[] all = [("@method", "GET"), ("@authority", Host), ("@path", "/echo"), ("@query", "?a")];
 
         Assert.Equal("1:", await AskAsync(all, $"created={now};expires={now + 3600}"));
@@ -154,6 +154,7 @@ public sealed class NodeSignatureTests
         await using var cluster = await MembershipTestCluster.StartAsync(1);
         await using var service = await StartAsync(cluster.Leader);
         var (nodes, next) = (await cluster.AddNodesAsync(3), cluster.NewKey());
+        foreach (var node in nodes) await AdmitAsync(cluster, node);
         (await cluster.Client.RotateNodeKeyAsync(nodes[0], next)).Require();
         (await cluster.Client.SetNodeExpiryAsync(nodes[1], TimeSpan.FromMinutes(90))).Require();
         (await cluster.Client.SetNodeEphemeralAsync(nodes[2], TimeSpan.FromMinutes(90))).Require();
@@ -172,7 +173,7 @@ public sealed class NodeSignatureTests
     public async Task A_signature_is_accepted_once_in_the_whole_cluster_also_after_a_restart()
     {
         await using var cluster = await MembershipTestCluster.StartAsync(3);
-        var (leader, key) = (cluster.Leader, (await cluster.AddNodeAsync()).Key);
+        var (leader, key) = (cluster.Leader, (await AddMemberAsync(cluster)).Key);
         await using var follower = await StartAsync(cluster.Followers[0]);
         await using var reader = await StartAsync(await cluster.AddReaderAsync());
         var request = await SignAsync(key, cluster.Time, body: "pay");
@@ -198,7 +199,7 @@ public sealed class NodeSignatureTests
     {
         await using var cluster = await MembershipTestCluster.StartAsync(1);
         await using var service = await StartAsync(cluster.Leader);
-        var key = (await cluster.AddNodeAsync()).Key;
+        var key = (await AddMemberAsync(cluster)).Key;
         await cluster.Leader.KillAsync();
         Assert.Equal("503 unavailable", await service.AskAsync(await SignAsync(key, cluster.Time)));
     }
@@ -213,7 +214,7 @@ public sealed class NodeSignatureTests
         await using var cluster = await MembershipTestCluster.StartAsync(3, new() { ConfigureReplica = options => options.RequestLimitMs = TimeoutMs });
         var host = isReader ? await cluster.AddReaderAsync() : cluster.Followers[0];
         await using var service = await StartAsync(host);
-        var key = (await cluster.AddNodeAsync()).Key;
+        var key = (await AddMemberAsync(cluster)).Key;
         Assert.Equal("1:", await service.AskAsync(await SignAsync(key, cluster.Time)));
         var outage = cluster.Time.GetTimestamp();
         await Wait.UntilAsync(() => host.Replica.Engine.Progress.Outage == TimeSpan.Zero, "the replica to finish starting");
@@ -240,7 +241,7 @@ public sealed class NodeSignatureTests
             options.Hosts.Add($"{Host}:80");
             (options.BodyBytesMax, options.AllowReplayedReads) = (4, true);
         });
-        var key = (await cluster.AddNodeAsync()).Key;
+        var key = (await AddMemberAsync(cluster)).Key;
         var (read, change, large) = (await SignAsync(key, cluster.Time), await SignAsync(key, cluster.Time, body: "four"), await SignAsync(key, cluster.Time, body: "large"));
         var revision = (await cluster.ReadAsync()).Revision;
 

@@ -28,6 +28,7 @@ public sealed class ProtocolVectorTests
             add: services => services.AddAuthentication().AddNodeSignatures(options => options.Hosts.Add("vpn.example.com")));
         var admin = app.Services.GetRequiredService<IMembership>();
         var node = (await admin.RegisterNodeAsync(key.PublicKey)).Require().Node;
+        (await admin.CreateNetworkAsync(new() { Creator = node, Name = "fleet" })).Require();
         (await admin.DeclareValueAsync(new("endpoint") { Writers = ValueAccess.Holder })).Require();
 
         using var request = RequestOf(sent);

@@ -121,7 +121,7 @@ public sealed class ProxyTests
     private static async Task LoseHostAsync(string proxy)
     {
         await using var cluster = await MembershipTestCluster.StartAsync(1);
-        var node = await cluster.AddNodeAsync();
+        var node = await SignedService.AddMemberAsync(cluster);
         await using var hosts = new ProxiedHosts();
         await hosts.StartAsync(proxy, cluster);
         using var signed = hosts.Connect(node.Key);

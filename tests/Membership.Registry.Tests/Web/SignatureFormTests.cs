@@ -36,7 +36,7 @@ public sealed class SignatureFormTests
     {
         await using var cluster = await MembershipTestCluster.StartAsync(1);
         await using var service = await StartAsync(cluster.Leader);
-        var (key, random) = ((await cluster.AddNodeAsync()).Key, new Random(Seed.Value));
+        var (key, random) = ((await AddMemberAsync(cluster)).Key, new Random(Seed.Value));
         for (var i = 0; i < 100; i++)
         {
             var extra = random.GetItems(Values, random.Next(3)).Select((value, n) => ($";{Spaces()}p{n}{value.Sent}", $";p{n}{value.Canonical}")).ToList();
@@ -65,7 +65,7 @@ public sealed class SignatureFormTests
     {
         await using var cluster = await MembershipTestCluster.StartAsync(1);
         await using var service = await StartAsync(cluster.Leader);
-        var key = (await cluster.AddNodeAsync()).Key;
+        var key = (await AddMemberAsync(cluster)).Key;
         var valid = Sign(key, cluster.Time, Covered, parameters: ";p=:aGk=:");
         var text = header is "Content-Digest" ? $"sha-256=:{Hash}:" : valid.Headers[header];
         foreach (var damaged in text.Select((_, at) => text.Remove(at, 1).Insert(at, "B")))
@@ -80,7 +80,7 @@ public sealed class SignatureFormTests
     {
         await using var cluster = await MembershipTestCluster.StartAsync(1);
         await using var service = await StartAsync(cluster.Leader);
-        var (key, late) = ((await cluster.AddNodeAsync()).Key, new FakeTimeProvider(cluster.Time.GetUtcNow().AddHours(-1)));
+        var (key, late) = ((await AddMemberAsync(cluster)).Key, new FakeTimeProvider(cluster.Time.GetUtcNow().AddHours(-1)));
 
         Assert.Equal("1:hi", await service.AskAsync(Beside(Covered, Sign(key, cluster.Time, Covered))));
         Assert.Equal("1:hi", await service.AskAsync(Beside("\"@query-param\";name=\"a\"", Sign(key, cluster.Time, Covered))));
@@ -100,7 +100,7 @@ public sealed class SignatureFormTests
     {
         await using var cluster = await MembershipTestCluster.StartAsync(1);
         await using var service = await StartAsync(cluster.Leader);
-        var key = (await cluster.AddNodeAsync()).Key;
+        var key = (await AddMemberAsync(cluster)).Key;
         var valid = Sign(key, cluster.Time, Covered);
         string[] components = ["\"@query-param\";name=\"a\"", "\"content-digest\";sf", "\"@status\"", "\"x-absent\"", "\"Host\""];
 
@@ -155,7 +155,7 @@ public sealed class SignatureFormTests
             services => services.Configure<KestrelServerOptions>(kestrel => kestrel.ConfigureEndpointDefaults(listen => listen.Protocols = protocol))
                 .UseMembershipTestReplica(cluster.Leader).AddAuthentication().AddNodeSignatures(),
             MapSocket);
-        using var http = new HttpClient(new NodeSigningHandler((await cluster.AddNodeAsync()).Key, new SocketsHttpHandler()));
+        using var http = new HttpClient(new NodeSigningHandler((await AddMemberAsync(cluster)).Key, new SocketsHttpHandler()));
 
         Assert.Equal("1", await AskSocketAsync(new($"ws://{service.Address.Authority}/socket"), http, Version.Parse(version)));
     }

@@ -45,7 +45,8 @@ internal sealed class SignedService(WebApplication web) : IAsyncDisposable
         routes.MapGet("/unnamed", () => "ok").RequireMember();
         routes.MapGet("/first", () => "ok").RequireAuthorization(policy => policy.AddRequirements(new MemberRequirement { Network = new(1) }));
         routes.MapGet("/{network}/join", async (NetworkId network, HttpContext http) => (await http.RequestServices.GetRequiredService<IMembership>()
-            .As(http.User.GetActor()).RunTransactionAsync(new Transaction().JoinNetwork(http.User.GetNode(), network))).Require().Steps.Length).RequireAuthorization();
+            .As(http.User.GetActor()).RunTransactionAsync(new Transaction().JoinNetwork(http.User.GetNode(), network))).Require().Steps.Length)
+            .RequireAuthorization().AllowNonMembers();
         map?.Invoke(web);
         try
         {
@@ -58,6 +59,17 @@ internal sealed class SignedService(WebApplication web) : IAsyncDisposable
             throw;
         }
     }
+
+    /// <summary>Adds a node that passes ordinary authorization, because it has a network of its own.</summary>
+    public static async Task<TestNode> AddMemberAsync(MembershipTestCluster cluster)
+    {
+        var node = await cluster.AddNodeAsync();
+        await AdmitAsync(cluster, node);
+        return node;
+    }
+
+    public static async Task AdmitAsync(MembershipTestCluster cluster, NodeId node) =>
+        (await cluster.Client.CreateNetworkAsync(new() { Creator = node, Name = $"of-{node}" })).Require();
 
     /// <summary>Returns the request that the client's handler would send.</summary>
     public static async Task<Recorded> SignAsync(NodeKey key, TimeProvider time, string target = "/echo", string? body = null, string? certificate = null, string host = Host)

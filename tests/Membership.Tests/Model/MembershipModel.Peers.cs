@@ -92,7 +92,7 @@ internal sealed partial class MembershipModel
     private Code Allocate(AllocateValue m)
     {
         if (m.Scope.Node is null || m.Last < m.First) return Code.InvalidArgument;
-        if (WriterGate(m.Scope, m.Name) is not Code.Ok and var refusal) return refusal;
+        if (StoreGate(m.Scope, m.Name) is not Code.Ok and var refusal) return refusal;
         if (!RulesOf(m.Name).Unique) return Code.ValueNotUnique;
         if (Value(m.Scope, m.Name) is { } held)
         {

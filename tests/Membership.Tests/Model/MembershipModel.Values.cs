@@ -43,7 +43,7 @@ internal sealed partial class MembershipModel
 
     private Code Set(SetValue m, string command = "set_value")
     {
-        if (WriterGate(m.Scope, m.Name) is not Code.Ok and var refusal) return refusal;
+        if (StoreGate(m.Scope, m.Name) is not Code.Ok and var refusal) return refusal;
         var (rules, (kind, bytes)) = (RulesOf(m.Name), m.Content);
         if (rules.Scopes != ScopeKinds.Any && !rules.Scopes.HasFlag(KindOf(m.Scope))) return Code.NotAuthorized;
         if (bytes.Length > (rules.MaxBytes == 0 ? Limits.ValueBytesMax : rules.MaxBytes)) return Code.ValueTooLarge;
@@ -75,6 +75,15 @@ internal sealed partial class MembershipModel
         Release(value);
         OwnOfValue("value.removed", "remove_value", value);
         return Code.Ok;
+    }
+
+    private Code StoreGate(Scope scope, string name)
+    {
+        if (WriterGate(scope, name) is not Code.Ok and var refusal) return refusal;
+        if (Version < 15 || IsAdmin || scope is not (null, { } node)) return Code.Ok;
+        var own = Networks.FindAll(network => network.Member(node.Value) is not null);
+        if (own is []) return Code.NotAMember;
+        return own.TrueForAll(network => IsSuspended(network, node.Value)) ? Code.Suspended : Code.Ok;
     }
 
     private Code WriterGate(Scope scope, string name)
