@@ -21,6 +21,7 @@ public static class MembershipMachineEndpoints
     /// <remarks>
     /// The join key is the only credential of an enrolment, even under a fallback policy, and the node's signature that of all other routes. A peer has every
     /// declared value that the machine may read, except quiet ones. A machine can publish those whose writers are <c>Holder</c>.
+    /// All routes except the renewal require HTTPS beyond loopback.
     /// </remarks>
     /// <param name="endpoints">The application, or a group of its routes.</param>
     /// <param name="options">The address range and the host's additions; null for the defaults.</param>
@@ -46,7 +47,7 @@ public static class MembershipMachineEndpoints
         {
             var route = routes.MapMethods(pattern, [method], serve);
             route.Add(builder => RouteDescriptions.DescribeSigned(builder, summary));
-            return route.RequireNodeSignature();
+            return route.WithMetadata(RoutePolicy.NeedsTls).RequireNodeSignature();
         }
     }
 }

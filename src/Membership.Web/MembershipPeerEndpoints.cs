@@ -19,7 +19,8 @@ public static class MembershipPeerEndpoints
     /// <summary>
     /// Responds to the signed GET request of a node with its peers, and then with their changes, as server-sent events. Each event is a page of
     /// <c>watch_peers</c> with the host's JSON for each peer, and tells the node about its own networks. A node resumes with the header
-    /// <c>Last-Event-ID</c>. The limits are those of the registry's own endpoint. The host needs <c>AddNodeSignatures</c>.
+    /// <c>Last-Event-ID</c>. The limits are those of the registry's own endpoint. The route requires HTTPS beyond loopback, and the
+    /// host needs <c>AddNodeSignatures</c>.
     /// </summary>
     /// <remarks>
     /// The stream closes when the node has no selected network left, or a <see cref="MemberRequirement"/> of the route no longer holds, also by a
@@ -101,7 +102,7 @@ public static class MembershipPeerEndpoints
         RequestDelegate follow = context => commands.FollowPeersAsync(context, route);
         var mapped = endpoints.MapGet(pattern, follow);
         mapped.Add(RouteDescriptions.DescribePeers);
-        return mapped.WithMetadata(new NoBody(), PeerRequests.Route, RoutePolicy.AdmitsAnyNode).RequireNodeSignature();
+        return mapped.WithMetadata(new NoBody(), PeerRequests.Route, RoutePolicy.AdmitsAnyNode, RoutePolicy.NeedsTls).RequireNodeSignature();
     }
 
     private sealed class NoBody : IRequestSizeLimitMetadata

@@ -96,4 +96,11 @@ internal static partial class RegistryLog
     [LoggerMessage(316, LogLevel.Information,
         "Rejected node {Node} on {Route}, because it has no active membership. If this route is for joining a network, call AllowNonMembers on it.")]
     public static partial void NonMemberRejected(this ILogger logger, NodeId node, string route);
+
+    /// <summary>A machine has used a route of the library without TLS.</summary>
+    [OperatorAction("Give the machines an `https` URL, or [trust the proxy](../embed/proxies.md). Their leases are still renewed. Logged once a minute.")]
+    [LoggerMessage(317, LogLevel.Warning,
+        "Rejected a machine's request over plain HTTP from {Address}. Behind a proxy that terminates TLS, the host must honour X-Forwarded-Proto. "
+        + "On a trusted network, set Registry:InsecurePlaintext.")]
+    public static partial void PlaintextRejected(this ILogger logger, IPAddress address);
 }

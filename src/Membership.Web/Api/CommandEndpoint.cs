@@ -53,7 +53,7 @@ internal sealed class CommandEndpoint(IServiceProvider services)
     /// <summary>Answers with the JWKS. The read is stale, so that peers get the keys while the cluster has no leader.</summary>
     public Task PublishKeysAsync(HttpContext context) => _admission.ServeAsync(context, async _ =>
     {
-        var source = new RequestSource(RequestOrigin.AddressOf(context), context.Request.IsHttps);
+        var source = RequestOrigin.SourceOf(context);
         var request = """{"type":"get_certificate_keys","consistency":"stale"}"""u8.ToArray();
         await WriteAsync(context, await _handlers.Value.HandleAsync(request, source, context.RequestAborted));
     });
@@ -65,7 +65,7 @@ internal sealed class CommandEndpoint(IServiceProvider services)
         var token = ends?.Token ?? context.RequestAborted;
         var connection = HttpConnectionState.Of(context);
         var history = new ConnectionHistory { ValidToken = connection.ValidToken };
-        var source = new RequestSource(RequestOrigin.AddressOf(context), context.Request.IsHttps)
+        var source = RequestOrigin.SourceOf(context) with
         {
             History = history,
             Lease = HttpAdmission.LeaseOf(context),

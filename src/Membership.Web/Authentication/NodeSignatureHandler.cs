@@ -42,7 +42,7 @@ internal sealed class NodeSignatureHandler(
 
     protected override string Header => SignatureBase.InputHeader;
 
-    private RequestSource Source => new(RequestOrigin.AddressOf(Context), Request.IsHttps);
+    private RequestSource Source => RequestOrigin.SourceOf(Context);
 
     protected override Task DelayAsync(Refusal refusal, Actor? caller) => Cost.OfAnswer(refusal.Code, request: null, bytes: 0) is > 0 and var units
         ? admission.Gate.DelayAsync(caller, Source, units, Context.RequestAborted)

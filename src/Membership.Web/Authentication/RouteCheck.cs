@@ -1,8 +1,10 @@
 using Membership.Registry;
 using Membership.Registry.Telemetry;
 using Membership.Replication.Telemetry;
+using Membership.Web.Http;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
 namespace Membership.Web.Authentication;
@@ -21,6 +23,8 @@ internal sealed class RouteCheck(ILogger<RegistryHandlers> logger)
     private static readonly Refusal Suspended = new(Code.Suspended, "The node is suspended. It can only renew its lease and follow its peers.");
     private static readonly Refusal NoMembership = new(Code.NotAMember, "The node is not a member of any network.");
 
+    private static readonly Refusal NeedsHttps = new(Code.TlsRequired, $"This route needs HTTPS. {RequestOrigin.TlsRemedy}.");
+
     private readonly ILogger _logger = GuardedLoggers.Guard(logger);
     private readonly LogThrottle _lines = new(LogThrottle.ConnectionPause, TimeProvider.System);
 
@@ -29,6 +33,7 @@ internal sealed class RouteCheck(ILogger<RegistryHandlers> logger)
     {
         var endpoint = context.GetEndpoint();
         var metadata = endpoint?.Metadata ?? EndpointMetadataCollection.Empty;
+        if (metadata.Contains(RoutePolicy.NeedsTls) && CheckTls(context) is { } plaintext) return plaintext;
         if (signer.Standing == Code.Ok || metadata.Contains(RoutePolicy.AdmitsAnyNode)) return null;
         if (signer.IsSuspended) return Suspended;
         if (metadata.GetMetadata<AllowNonMembersAttribute>() is not null) return null;
@@ -37,5 +42,13 @@ internal sealed class RouteCheck(ILogger<RegistryHandlers> logger)
         var route = (endpoint as RouteEndpoint)?.RoutePattern.RawText;
         if (route is not null && _lines.IsDue(route)) _logger.NonMemberRejected(signer.Node, route);
         return signer.Standing == Code.Suspended ? Suspended : NoMembership;
+    }
+
+    private Refusal? CheckTls(HttpContext context)
+    {
+        var source = RequestOrigin.SourceOf(context);
+        if (source.MayCarrySecrets(context.RequestServices.GetRequiredService<RegistryHandlers>().Options)) return null;
+        if (_lines.IsDue(nameof(NeedsHttps))) _logger.PlaintextRejected(source.Address!);
+        return NeedsHttps;
     }
 }

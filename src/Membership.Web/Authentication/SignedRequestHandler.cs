@@ -165,6 +165,6 @@ internal sealed record Refusal(Code Code, string Detail)
     public TimeSpan? RetryAfter { get; init; }
 
     /// <summary>401, unless the credential is valid, or can succeed later or with a smaller body.</summary>
-    public int Status => Code is Code.NotAMember or Code.Suspended ? StatusCodes.Status403Forbidden
+    public int Status => Code is Code.NotAMember or Code.Suspended or Code.TlsRequired ? StatusCodes.Status403Forbidden
         : Code.ToHttpStatus() is var status and (413 or 429 or >= 500) ? status : StatusCodes.Status401Unauthorized;
 }

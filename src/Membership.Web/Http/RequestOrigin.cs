@@ -1,4 +1,5 @@
 using System.Net;
+using Membership.Registry;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Http;
 
@@ -7,6 +8,9 @@ namespace Membership.Web.Http;
 /// <summary>Determines the origin of an HTTP request.</summary>
 internal static class RequestOrigin
 {
+    /// <summary>Tells a client whose request lacked TLS what the host can do.</summary>
+    public const string TlsRemedy = "Behind a proxy, the host must honour X-Forwarded-Proto. On a trusted network, it can set Registry:InsecurePlaintext";
+
     // Headers that proxies add. Some proxies add none of them.
     private static readonly string[] OfProxies = ["Forwarded", "Via", "X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Real-IP"];
 
@@ -19,6 +23,9 @@ internal static class RequestOrigin
         { IsIPv4MappedToIPv6: true } mapped => mapped.MapToIPv4(),
         var address => address,
     };
+
+    /// <summary>Returns the client's address, and whether it has used TLS.</summary>
+    public static RequestSource SourceOf(HttpContext context) => new(AddressOf(context), context.Request.IsHttps);
 
     /// <summary>Returns true when the client is on this machine.</summary>
     public static bool IsLoopback(HttpContext context) => IPAddress.IsLoopback(AddressOf(context));
