@@ -80,6 +80,7 @@ internal sealed record HealthCheck(string Name, string Subject, string? Problem)
             var isReader = IsReader(replica);
             yield return new("takes_part", replica.Replica, HealthyRoles.Contains(replica.Role) ? null : replica.Role) { IsAdvice = isReader };
             if (replica.Role == Removed) continue;
+            if (replica.FileProblem is { } unusable) yield return new("files_usable", replica.Replica, unusable) { IsAdvice = isReader };
             yield return new("is_well", replica.Replica, replica.Health.IsEmpty ? null : string.Join(",", replica.Health)) { IsAdvice = isReader };
         }
 

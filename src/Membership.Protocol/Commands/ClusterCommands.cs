@@ -38,6 +38,7 @@ internal static class ClusterCommands
         LeaseGraceMs = a.Maybe(Field.LeaseGraceMs, r => r.LeaseGraceMs),
         ExpiryHoldMs = a.Maybe(Field.ExpiryHoldMs, r => r.ExpiryHoldMs),
         BrokenInvariants = a.Maybe(Field.BrokenInvariants, r => r.BrokenInvariants),
+        FileProblem = a.Maybe(Field.FileProblem, r => r.FileProblem),
         CertificateUntil = a.Maybe(Field.CertificateUntil, r => r.CertificateUntil),
         Renewal = a.Maybe(Field.Renewal, r => r.Renewal),
         Health = a.Take(Field.Health, r => r.Health),

@@ -105,6 +105,9 @@ internal static class Field
     public static readonly Field<string> BrokenInvariants = new(
         "broken_invariants", FieldTypes.Text, "The first few invariants that the replica's state is known to break.",
         Quoted("I1: network 7 has 2 members and 0 owners"));
+    public static readonly Field<string> FileProblem = new(
+        "file_problem", FieldTypes.Text, "Why the replica would not start with its token or certificate files as they are now.",
+        Quoted("AdminTokensFile is '/etc/membership/tokens', which holds no token: write one a line."));
     public static readonly Field<long> ExpiryHoldMs = new(
         "expiry_hold_ms", FieldTypes.Long, "How much longer expired records are held after a long gap in cluster time, in ms.", "3600000");
     public static readonly Field<Setter> ExpirySetBy = new(

@@ -2,7 +2,7 @@ using System.Runtime.Versioning;
 
 namespace Membership.Protocol.Tokens;
 
-/// <summary>Keeps a replica from starting with a credential that every account of the machine can use.</summary>
+/// <summary>Keeps a replica from using a credential that every account of the machine can use.</summary>
 internal static class SecretFile
 {
     private const string MountTable = "/proc/self/mounts";
@@ -15,13 +15,19 @@ internal static class SecretFile
     /// <exception cref="IOException">The file is open to every account. The message has the command that fixes it.</exception>
     public static void RequirePrivate(string path)
     {
-        if (OperatingSystem.IsWindows() || !File.Exists(path)) return;
-        if ((File.GetUnixFileMode(path) & (UnixFileMode.OtherRead | UnixFileMode.OtherWrite)) == 0) return;
+        if (FindExposure(path) is { } problem) throw new IOException(problem);
+    }
+
+    /// <summary>Returns the message of <see cref="RequirePrivate"/>; null for a private file.</summary>
+    public static string? FindExposure(string path)
+    {
+        if (OperatingSystem.IsWindows() || !File.Exists(path)) return null;
+        if ((File.GetUnixFileMode(path) & (UnixFileMode.OtherRead | UnixFileMode.OtherWrite)) == 0) return null;
         var real = RealPath.Of(path);
-        if (HasPrivateFolder(real)) return;
-        if (!IsSystemdService && IsOnReadOnlyMount(real)) return;
+        if (HasPrivateFolder(real)) return null;
+        if (!IsSystemdService && IsOnReadOnlyMount(real)) return null;
         var quoted = real.Replace("'", @"'\''", StringComparison.Ordinal);
-        throw new IOException($"Every account of this machine can use '{path}'. Give it to the service's account or group, and run: chmod o= '{quoted}'");
+        return $"Every account of this machine can use '{path}'. Give it to the service's account or group, and run: chmod o= '{quoted}'";
     }
 
     [UnsupportedOSPlatform("windows")]

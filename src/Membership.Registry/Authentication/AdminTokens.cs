@@ -48,6 +48,16 @@ internal sealed class AdminTokens(RegistryOptions options, ClusterSecret secret,
     /// <summary>Returns true when the admin's token was removed from the configuration.</summary>
     public bool IsRemoved(Actor admin) => !ValidTokens().Any(token => token.Id == admin.Id);
 
+    public string? FileProblem => OptionRules.ProblemsOfTokenFiles(options).FirstOrDefault();
+
+    /// <summary>Returns the reason why a token is rejected although its file has it; null for any other token.</summary>
+    public string? ExplainWithheld(string token)
+    {
+        if (!PaddedToken.TryCreate(token, out var given)) return null;
+        AdminTokensFile?[] files = [options.AdminTokensFile, options.ReadOnlyTokensFile];
+        return files.FirstOrDefault(file => file is not null && TokensOf([.. file.Withheld], isReadOnly: true).Any(one => one.Matches(given)))?.Problem;
+    }
+
     public AcceptedCredentials Describe(CredentialRecords records)
     {
         var present = ValidTokens();

@@ -115,6 +115,7 @@ internal sealed class ClusterHandler(MembershipReplica replica, TimeProvider tim
         LeaseGraceMs = (long?)report.LeaseGrace?.TotalMilliseconds,
         ExpiryHoldMs = (long?)report.ExpiryHold?.TotalMilliseconds,
         BrokenInvariants = report.BrokenInvariants,
+        FileProblem = report.FileProblem,
         CertificateUntil = report.CertificateUntil?.ToUnixTimeMilliseconds(),
         Renewal = report.Renewal,
         Health = report.Health,

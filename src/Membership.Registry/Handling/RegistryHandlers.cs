@@ -81,7 +81,7 @@ public sealed partial class RegistryHandlers
         var proposer = new MutationProposer(replica, secret, _authenticator);
         var dryRuns = new DryRuns(replica, options, Gate, proposer);
         _mutations = new(_authenticator, _admission, proposer, dryRuns, new(replica, options, time), new(replica, secret, time, _logger));
-        _rejectedInputs = new(replica, time, _logger);
+        _rejectedInputs = new(replica, tokens, time, _logger);
         _registrations = new(replica, _authenticator, _mutations);
         _operators = new(replica, _authenticator, _queries, time, _logger);
         _peers = new(replica, _queries, _authenticator, Gate, time, _logger);
@@ -209,6 +209,7 @@ public sealed partial class RegistryHandlers
             code = writer.Code;
             if (code != Code.Ok && identity.IsProven) await RefusalCauses.AddAsync(_replica, request, writer, token).ConfigureAwait(false);
             if (code != Code.Ok && identity.IsProven) _rejectedInputs.Explain(request, identity.Actor, writer);
+            if (code is Code.AdminTokenInvalid or Code.AdminDisabled) _rejectedInputs.ExplainToken(request, writer);
             Record(request, source, identity, writer);
         }
         catch (ReplicaUnavailableException)

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Membership.Protocol.Answers;
 using Membership.Protocol.Requests;
 using Membership.Queries;
+using Membership.Registry.Authentication;
 using Membership.Registry.Telemetry;
 using Membership.Replication;
 using Membership.Replication.Telemetry;
@@ -9,9 +10,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Membership.Registry.Handling;
 
-/// <summary>Names the tag or value that caused a mutation to be rejected, and logs an exhausted range.</summary>
+/// <summary>Names the tag, value or token file that caused a request to be rejected, and logs an exhausted range.</summary>
 /// <remarks>Thread-safe.</remarks>
-internal sealed class RejectedInputs(MembershipReplica replica, TimeProvider time, ILogger logger)
+internal sealed class RejectedInputs(MembershipReplica replica, AdminTokens tokens, TimeProvider time, ILogger logger)
 {
     private const int QuotedCharsMax = 128;
 
@@ -24,6 +25,13 @@ internal sealed class RejectedInputs(MembershipReplica replica, TimeProvider tim
         var mutation = command.Mutation is RunTransaction all && error.Step is { } step ? all.Steps[step].Mutation : command.Mutation;
         if (error.Code == Code.RangeFull && !command.IsDryRun && mutation is AllocateValue allocation) LogExhausted(allocation);
         if (Describe(error.Code, mutation, caller) is { } detail) writer.WriteError(error with { Detail = detail });
+    }
+
+    /// <summary>Tells the holder of a token that its file is not private. It may be the only token, so no other request could show this.</summary>
+    public void ExplainToken(Request request, AnswerWriter writer)
+    {
+        if (writer.Error is not { } error || request.AdminToken is not { } token) return;
+        if (tokens.ExplainWithheld(token) is { } detail) writer.WriteError(error with { Detail = detail });
     }
 
     // The input ends up in terminals and logs, so it is shortened and escaped.

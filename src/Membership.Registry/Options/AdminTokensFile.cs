@@ -10,11 +10,13 @@ namespace Membership.Registry;
 /// </summary>
 /// <remarks>
 /// Emptying or deleting the file revokes its tokens, and so does a replacement that cannot be read. An atomic replacement interrupts no request.
+/// While every account of the machine can read the file, it can revoke tokens but not add any.
 /// Thread-safe. The file is checked when the tokens are read, at most once a second.
 /// </remarks>
 public sealed class AdminTokensFile
 {
-    private readonly WatchedFiles<ImmutableArray<string>> _tokens;
+    private readonly WatchedFiles<Content> _tokens;
+    private ImmutableArray<string> _accepted = [];
 
     /// <summary>Reads the file.</summary>
     /// <param name="path">The file.</param>
@@ -26,17 +28,20 @@ public sealed class AdminTokensFile
         ArgumentNullException.ThrowIfNull(path);
         FilePath = Path.GetFullPath(path);
         SecretFile.RequirePrivate(FilePath);
-        _tokens = new([FilePath], ReadTokens, time);
+        _tokens = new([FilePath], Read, time);
     }
 
     /// <summary>The full path of the file.</summary>
     public string FilePath { get; }
 
     /// <summary>The valid tokens.</summary>
-    public ImmutableArray<string> Tokens => _tokens.Content is var tokens && _tokens.IsLost ? [] : tokens;
+    public ImmutableArray<string> Tokens => _tokens.Content is var content && _tokens.IsLost ? [] : content.Tokens;
 
-    /// <summary>The reason why the last read failed; null when it succeeded.</summary>
-    internal string? Problem => _tokens.Problem;
+    /// <summary>The reason why the file cannot be read or is not private; null for none.</summary>
+    internal string? Problem => _tokens.Content is var content && _tokens.Problem is { } unreadable ? unreadable : content.Exposure;
+
+    /// <summary>The tokens that are not valid, because they were added while the file is not private.</summary>
+    internal ImmutableArray<string> Withheld => _tokens.Content.Withheld;
 
     /// <inheritdoc cref="WatchedFiles{T}.FileClock"/>
     internal TimeProvider FileClock
@@ -45,5 +50,14 @@ public sealed class AdminTokensFile
         init => _tokens.FileClock = value;
     }
 
-    private ImmutableArray<string> ReadTokens() => [.. File.ReadLines(FilePath).Select(line => line.Trim()).Where(line => line.Length > 0 && line[0] != '#')];
+    // An exposed file keeps its earlier tokens. Rejecting them would lock out every client as soon as an operator adds one token under the usual umask.
+    private Content Read()
+    {
+        var exposure = SecretFile.FindExposure(FilePath);
+        ImmutableArray<string> listed = [.. File.ReadLines(FilePath).Select(line => line.Trim()).Where(line => line.Length > 0 && line[0] != '#')];
+        _accepted = exposure is null ? listed : [.. listed.Intersect(_accepted)];
+        return new(_accepted, [.. listed.Except(_accepted)], exposure);
+    }
+
+    private sealed record Content(ImmutableArray<string> Tokens, ImmutableArray<string> Withheld, string? Exposure);
 }

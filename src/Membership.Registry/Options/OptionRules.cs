@@ -22,8 +22,8 @@ internal static class OptionRules
         Unless(
             o.MemberCertificateLifetime.TotalSeconds >= 10 && o.MemberCertificateLifetime.TotalSeconds <= Limits.Production.CertificateLifetimeMaxS,
             nameof(o.MemberCertificateLifetime), o.MemberCertificateLifetime, "00:00:10 to 1.00:00:00, such as 15m (a number alone counts days)"),
-    }.Concat(ProblemsOf(nameof(o.AdminTokens), o.AdminTokens)).Concat(ProblemsOf(nameof(o.AdminTokensFile), o.AdminTokensFile))
-        .Concat(ProblemsOf(nameof(o.ReadOnlyTokens), o.ReadOnlyTokens)).Concat(ProblemsOf(nameof(o.ReadOnlyTokensFile), o.ReadOnlyTokensFile)).OfType<string>();
+    }.Concat(ProblemsOf(nameof(o.AdminTokens), o.AdminTokens)).Concat(ProblemsOf(nameof(o.ReadOnlyTokens), o.ReadOnlyTokens))
+        .Concat(ProblemsOfTokenFiles(o)).OfType<string>();
 
     /// <summary>Returns a sentence for each invalid option of the endpoint.</summary>
     public static IEnumerable<string> FindProblems(WireOptions o) => new[]
@@ -50,9 +50,14 @@ internal static class OptionRules
         Unless(o.StallTimeout > TimeSpan.Zero, nameof(o.StallTimeout), o.StallTimeout, "more than 0, such as 00:00:10"),
     }.OfType<string>();
 
+    /// <summary>Returns the reasons why a replica would not start with the token files as they are now.</summary>
+    public static IEnumerable<string> ProblemsOfTokenFiles(RegistryOptions o) =>
+        ProblemsOf(nameof(o.AdminTokensFile), o.AdminTokensFile).Concat(ProblemsOf(nameof(o.ReadOnlyTokensFile), o.ReadOnlyTokensFile)).OfType<string>();
+
     private static IEnumerable<string?> ProblemsOf(string option, AdminTokensFile? file) => file switch
     {
         null => [],
+        { Problem: { } problem } => [$"{option}: {problem}"],
         { Tokens: [] } => [$"{option} is '{file.FilePath}', which holds no token: write one a line."],
         _ => ProblemsOf(option, file.Tokens),
     };

@@ -40,9 +40,9 @@ internal static partial class RegistryLog
     [LoggerMessage(305, LogLevel.Information, "Reloaded the admin tokens from {File}. The number of valid tokens is {Count}.")]
     public static partial void AdminTokensChanged(this ILogger logger, string file, int count);
 
-    /// <summary>The file of admin tokens is unreadable.</summary>
-    [OperatorAction("Fix the file. Its tokens are rejected until then.")]
-    [LoggerMessage(306, LogLevel.Error, "The admin token file {File} cannot be read: {Problem}")]
+    /// <summary>The file of admin tokens is unreadable, or not private.</summary>
+    [OperatorAction("Fix the file before the next restart. Until then, an unreadable file has no valid tokens, and one that is not private gets no new ones.")]
+    [LoggerMessage(306, LogLevel.Error, "The admin token file {File} cannot be used: {Problem}")]
     public static partial void AdminTokensUnreadable(this ILogger logger, string file, string problem);
 
     /// <summary>A TLS handshake failed.</summary>

@@ -41,6 +41,9 @@ internal sealed record AcceptedCredentials(string AdminTokens, int WeakTokens);
 /// <summary>The credentials that the endpoint for clients accepts.</summary>
 internal interface IClientCredentials
 {
+    /// <summary>The reason why the replica would not start with its token files as they are now; null for none.</summary>
+    string? FileProblem { get; }
+
     /// <summary>Summarizes all credentials, including the tokens of the networks in this state.</summary>
     AcceptedCredentials Describe(CredentialRecords records);
 

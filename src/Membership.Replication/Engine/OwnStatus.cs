@@ -56,6 +56,7 @@ internal sealed class OwnStatus(CommonParts common, IRoleParts role)
         // After a fault, the state may contain only a part of an entry. So its credentials are not reported.
         var accepted = common.IsStateSound ? credentials?.Describe(new(files.Store)) : null;
         var first = context.Certificates.First;
+        var (ofCertificates, ofTokens) = (context.Certificates.Problem, credentials?.FileProblem);
         var isLeader = raft.Cluster.IsLeading;
         return new()
         {
@@ -106,7 +107,9 @@ internal sealed class OwnStatus(CommonParts common, IRoleParts role)
             AdminTokens = accepted?.AdminTokens,
             WeakTokens = accepted?.WeakTokens,
             ClientAddress = peers.Clients.Own,
-            HasUnusableCertificate = context.Certificates.Problem is not null,
+            HasUnusableCertificate = ofCertificates is not null,
+            HasUnusableTokens = ofTokens is not null,
+            FileProblem = ofTokens ?? ofCertificates,
             CertificateUntil = first?.Certificate.Validity.Until.ToUnixTimeMilliseconds(),
             Renewal = first is { Renewal: not Renewal.None } due ? due.Renewal.ToString().ToLowerInvariant() : null,
         };

@@ -108,6 +108,9 @@ public sealed record ReplicaReport
     /// <inheritdoc cref="PeerStatus.BrokenInvariants"/>
     internal string? BrokenInvariants { get; init; }
 
+    /// <inheritdoc cref="PeerStatus.FileProblem"/>
+    internal string? FileProblem { get; init; }
+
     /// <summary>The expiry of the TLS certificate that must be renewed first; null when the replica uses no TLS or does not report the expiry.</summary>
     public DateTimeOffset? CertificateUntil { get; init; }
 
@@ -119,7 +122,7 @@ public sealed record ReplicaReport
 
     /// <summary>
     /// The replica's problems, by stable names: <c>unreachable</c>, <c>no_vote</c>, <c>no_leader</c>, <c>diverged</c>, <c>clock_skew</c>,
-    /// <c>disk_paused</c>, <c>fetching_snapshot</c>, <c>not_listed</c>, <c>stale</c>, <c>certificate_unusable</c>, the reason for a missing vote
+    /// <c>disk_paused</c>, <c>fetching_snapshot</c>, <c>not_listed</c>, <c>stale</c>, <c>certificate_unusable</c>, <c>tokens_unusable</c>, the reason for a missing vote
     /// (<c>waits_to_found</c>, <c>refuses_to_found</c> or <c>has_moved</c>), or the code of the fatal error that stopped it. Empty when there are none.
     /// </summary>
     public ImmutableArray<string> Health { get; init; } = [];
@@ -205,6 +208,7 @@ internal sealed class ClusterReport(ReplicaDirectory directory, PeerSet peers, F
             LeaseGrace = answered.LeaseGraceMs > 0 ? TimeSpan.FromMilliseconds(answered.LeaseGraceMs) : null,
             ExpiryHold = answered.ExpiryHoldMs > 0 ? TimeSpan.FromMilliseconds(answered.ExpiryHoldMs) : null,
             BrokenInvariants = answered.BrokenInvariants,
+            FileProblem = answered.FileProblem,
             CertificateUntil = answered.CertificateUntil is { } until ? DateTimeOffset.FromUnixTimeMilliseconds(until) : null,
             Renewal = answered.Renewal,
         };
@@ -234,6 +238,7 @@ internal sealed class ClusterReport(ReplicaDirectory directory, PeerSet peers, F
         if (status.HasDiverged) yield return "diverged";
         if (status.HasClockSkew) yield return "clock_skew";
         if (status.HasUnusableCertificate) yield return "certificate_unusable";
+        if (status.HasUnusableTokens) yield return "tokens_unusable";
         if (status.IsDiskPaused) yield return "disk_paused";
         if (status.IsFetchingSnapshot) yield return "fetching_snapshot";
         if (role == ReplicaRole.Reader && !isReader) yield return "not_listed";

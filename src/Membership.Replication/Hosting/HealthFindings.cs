@@ -190,6 +190,7 @@ internal sealed class ReplicaReadyCheck(MembershipReplica replica) : IHealthChec
             HealthFindings.ClockAgrees(status),
             HealthFindings.ClusterTime(status),
             HealthFindings.CertificatesValid(replica.Certificates.First, replica.Certificates.Problem),
+            new("tokens_usable", engine.Accepted?.FileProblem, IsServed: true),
             HealthFindings.DiskAnswers(status.DiskPause),
             HealthFindings.ThreadPoolServes(ThreadPoolMonitor.Shared),
             HealthFindings.CaughtUp(status, engine.CommitIndexAtStart),

@@ -69,5 +69,29 @@ public sealed class RightsTests(RunningCluster cluster) : IDisposable
         }
     }
 
+    [FactNeeding(Needs.Linux)]
+    public async Task A_renewed_key_that_every_account_can_read_is_not_used_until_it_is_private()
+    {
+        foreach (var set in new[] { "used", "next" }) DevelopmentCertificates.Write(In(set), ["a"], DateTimeOffset.UtcNow, TimeSpan.FromDays(1));
+        foreach (var folder in new[] { "", "used" }) File.SetUnixFileMode(In(folder), ~BeyondOwner | UnixFileMode.OtherExecute);
+        var files = new CertificateFiles(In("used/a.pem"), In("used/a.key"));
+        var first = files.Certificate.Thumbprint;
+
+        File.SetUnixFileMode(In("next/a.key"), UnixFileMode.UserRead | UnixFileMode.OtherRead);
+        foreach (var file in new[] { "a.pem", "a.key" })
+        {
+            File.SetLastWriteTimeUtc(In($"next/{file}"), DateTime.UtcNow.AddMinutes(-1));
+            File.Move(In($"next/{file}"), In($"used/{file}"), overwrite: true);
+        }
+
+        await Wait.UntilAsync(() => files.Certificate.Thumbprint != first || files.Problem is not null, "the next check");
+        Assert.Equal(first, files.Certificate.Thumbprint);
+        Assert.EndsWith($"chmod o= '{In("used/a.key")}'", files.Problem, StringComparison.Ordinal);
+
+        File.SetUnixFileMode(In("used/a.key"), UnixFileMode.UserRead);
+        await Wait.UntilAsync(() => files.Certificate.Thumbprint != first, "the renewed certificate");
+        Assert.Null(files.Problem);
+    }
+
     private string In(string name) => Path.Combine(_folder.FullName, name);
 }

@@ -2,7 +2,7 @@ using Membership.Protocol.Tokens;
 
 namespace Membership.Replication.Storage;
 
-/// <summary>Provides the content of files, and reads them again when one of them has changed.</summary>
+/// <summary>Provides the content of files, and reads them again when the content or the permissions of one of them have changed.</summary>
 /// <remarks>
 /// While the files cannot be read or are invalid, the last valid content stays in use. Thread-safe. The files are checked at most once a second, when the
 /// content is requested.
@@ -110,10 +110,10 @@ internal sealed class WatchedFiles<T>
     private FileVersion[] ReadVersions() => [.. _paths.Select(path =>
     {
         var file = new FileInfo(RealPath.Of(path));
-        return new FileVersion(file.FullName, file.LastWriteTimeUtc, file.Length);
+        return new FileVersion(file.FullName, file.LastWriteTimeUtc, file.Length, file.UnixFileMode);
     })];
 
-    private sealed record FileVersion(string Target, DateTime ChangedAt, long Length);
+    private sealed record FileVersion(string Target, DateTime ChangedAt, long Length, UnixFileMode Mode);
 
     private sealed record Version(FileVersion[] Files, T Content);
 }

@@ -11,8 +11,8 @@ namespace Membership.Replication.Certificates;
 /// file may also contain intermediate certificates, which are sent to the other end.
 /// </summary>
 /// <remarks>
-/// While the files cannot be read or do not match, the last valid certificate stays in use. Thread-safe. The files are checked at most once a second, when the
-/// certificate is requested.
+/// While the files cannot be read, do not match or expose the key to every account, the last valid certificate stays in use. Thread-safe. The files are
+/// checked at most once a second, when the certificate is requested.
 /// </remarks>
 public sealed class CertificateFiles
 {
@@ -36,7 +36,6 @@ public sealed class CertificateFiles
         ArgumentException.ThrowIfNullOrEmpty(certificateFile);
         FilePath = Path.GetFullPath(certificateFile);
         var keyPath = Path.GetFullPath(keyFile ?? certificateFile);
-        SecretFile.RequirePrivate(keyPath);
         _files = new([FilePath, keyPath], () => Read(FilePath, keyPath), time, findProblem);
     }
 
@@ -68,6 +67,7 @@ public sealed class CertificateFiles
 
     private static TlsCertificate Read(string certificateFile, string keyFile)
     {
+        SecretFile.RequirePrivate(keyFile);
         var (certificate, others) = PemFile.ReadPair(certificateFile, keyFile);
         return new(certificate, others);
     }

@@ -111,6 +111,12 @@ internal sealed record PeerStatus
     /// <summary>True when a certificate file is damaged, or when the replica's own authorities reject it.</summary>
     public bool HasUnusableCertificate { get; init; }
 
+    /// <summary>True when the replica would not start with its token files as they are now.</summary>
+    public bool HasUnusableTokens { get; init; }
+
+    /// <summary>What is wrong with a certificate file or a token file, and how to fix it; null for nothing, or when not reported.</summary>
+    public string? FileProblem { get; init; }
+
     /// <summary>
     /// The urgency of the renewal: <c>soon</c> or <c>urgent</c>. Null when the certificate of <see cref="CertificateUntil"/> does not have to be renewed yet.
     /// </summary>
@@ -214,7 +220,9 @@ internal sealed record PeerStatus
         .With("FullestRoomPercent", I32, s => s.FullestRoomPercent, (s, value) => s with { FullestRoomPercent = value })
         .With("ConnectionsPercent", OptionalNumber(I32), s => s.ConnectionsPercent, (s, value) => s with { ConnectionsPercent = value })
         .With("BrokenInvariants", OptionalText, s => s.BrokenInvariants, (s, value) => s with { BrokenInvariants = value })
-        .With("Jobs", Optional(ArrayOf(Text)), s => s.Jobs, (s, value) => s with { Jobs = value });
+        .With("Jobs", Optional(ArrayOf(Text)), s => s.Jobs, (s, value) => s with { Jobs = value })
+        .With("HasUnusableTokens", Flag, s => s.HasUnusableTokens, (s, value) => s with { HasUnusableTokens = value })
+        .With("FileProblem", OptionalText, s => s.FileProblem, (s, value) => s with { FileProblem = value });
 
     /// <summary>The wire format.</summary>
     public static readonly PeerValue<PeerStatus> Format = Members.Build(FindProblem);
