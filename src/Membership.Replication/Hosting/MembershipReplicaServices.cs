@@ -47,7 +47,8 @@ public static class MembershipReplicaServices
     /// <param name="services">The host's services.</param>
     /// <param name="section">
     /// The section. <c>Replicas</c> is a list of <c>{ "Id", "Raft", "Peer" }</c>, where <c>Raft</c> and <c>Peer</c> have the form <c>host:port</c>.
-    /// <c>Tls</c> has <c>CertificateFile</c>, <c>KeyFile</c> and <c>AuthorityFile</c>, which name PEM files.
+    /// <c>Tls</c> has <c>CertificateFile</c>, <c>KeyFile</c> and <c>AuthorityFile</c>, which name PEM files. <c>Bootstrap</c> is ignored in a
+    /// settings file.
     /// </param>
     /// <param name="configure">Sets further options, or replaces those of the section; null for none.</param>
     /// <returns>The services.</returns>
@@ -56,8 +57,12 @@ public static class MembershipReplicaServices
     {
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(section);
-        services.AddOptions<MembershipReplicaOptions>()
-            .Configure<IServiceProvider>((options, provider) => ReplicaConfiguration.Apply(ContentRoot.ResolveFiles(section, provider), options));
+        services.AddOptions<MembershipReplicaOptions>().Configure<IServiceProvider>((options, provider) =>
+        {
+            var mayBootstrap = options.Bootstrap || BootstrapSetting.IsDeliberate(section);
+            ReplicaConfiguration.Apply(ContentRoot.ResolveFiles(section, provider), options);
+            options.Bootstrap &= mayBootstrap;
+        });
         return services.AddMembershipReplica(options => configure?.Invoke(options));
     }
 }

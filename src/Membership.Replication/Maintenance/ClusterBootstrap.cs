@@ -37,7 +37,8 @@ internal sealed class ClusterBootstrap(
                 DataFolderProblem.Empty,
                 folder.Path,
                 "it is empty, and there is no other replica to fetch the state from. If the cluster has run before, mount its volume or restore a backup. "
-                + $"Set {nameof(options.Bootstrap)} to create a new cluster, on the first start only. The server takes it as the flag --bootstrap.");
+                + "To create a new cluster, pass --Membership:Bootstrap=true, or --bootstrap to the server, on the first start only. "
+                + "Bootstrap is ignored in a settings file.");
         }
 
         var founds = isAlone && !await IsCalledAsync(token).ConfigureAwait(false);

@@ -39,7 +39,7 @@ public sealed class MembershipReplicaOptions
     /// <summary>
     /// Bootstraps a new cluster from <see cref="Replicas"/> once all of them report an empty data folder. Without it, an empty replica waits to be added. Set
     /// it on every initial replica, and remove it after the first start. Otherwise, a replica that bootstrapped alone can create a second cluster if it loses
-    /// its disk and cannot reach the replicas added since.
+    /// its disk and cannot reach the replicas added since. It is ignored in a settings file.
     /// </summary>
     public bool Bootstrap { get; set; }
 

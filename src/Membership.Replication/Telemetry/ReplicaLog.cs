@@ -80,8 +80,10 @@ internal static partial class ReplicaLog
     public static partial void DirectoryUnreadable(this ILogger logger, string file, string problem);
 
     /// <summary>This replica has no vote.</summary>
-    [OperatorAction("Add the replica to the cluster. If it was a voter, remove it first. To create a new cluster instead, set `Bootstrap` or `--bootstrap`.")]
-    [LoggerMessage(123, LogLevel.Warning, "The data folder is empty, so this replica has no vote until it is added to the cluster.")]
+    [OperatorAction("Add the replica to the cluster. If it was a voter, remove it first. The server creates a new cluster with `--bootstrap`.")]
+    [LoggerMessage(123, LogLevel.Warning,
+        "The data folder is empty, so this replica has no vote until it is added to the cluster. "
+        + "To create a new cluster, set Bootstrap on the command line or in the environment. It is ignored in a settings file.")]
     public static partial void FolderEmpty(this ILogger logger);
 
     /// <summary>The leader proposes the upgrade to that version.</summary>
