@@ -102,7 +102,7 @@ internal static class RecoverCommand
             ];
         }
 
-        var secret = cluster.SecretId is null ? "" : $" --secret-file FILE{(NeededSecret.Of(founded.State).IsForeignTo(cluster) ? " --new-secret" : "")}";
+        var secret = cluster.SecretId is null ? "" : $" --secret-file FILE{(NeededSecret.Of(founded.State).CountLostIn(cluster) > 0 ? " --new-secret" : "")}";
         return
         [
             .. others.Select(other => $"membership snapshot restore {founded.Snapshot} --data FOLDER-OF-{other} --cluster-id {cluster.ClusterId} "

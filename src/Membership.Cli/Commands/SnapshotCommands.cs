@@ -25,7 +25,7 @@ internal static class SnapshotCommands
 
     private static readonly Option<string> SecretFile = new("--secret-file")
     {
-        Description = "the old cluster's secret, needed to keep network tokens and join keys valid",
+        Description = "the old cluster's secret, required if the backup has network tokens or join keys",
         HelpName = "FILE",
     };
 
@@ -144,17 +144,20 @@ internal static class SnapshotCommands
             var folder = context.Get(NewClusterOptions.Data)!;
             var options = NewClusterOptions.RestoreOptionsOf(context);
             var restored = await context.Terminal.WithProgressAsync("restoring", _ => Restore.IntoAsync(backup, folder, cluster, options, context.Cancel));
-            var needed = NeededSecret.Of(backup.State);
-            if (needed.Tokens > 0 && !options.IsSecretNew && (needed.IdStart is null || secret is null))
-                context.Terminal.WriteError("warning: the secret was not checked, try a join token of a network after the start");
-            foreach (var missing in needed.IdStarts.Where(start => !options.IsSecretNew && cluster.Lacks(start)))
-                context.Terminal.WriteError($"warning: the tokens of the secret {missing}… are invalid, 'membership secret tokens' lists them after the start");
+            if (WarningOf(NeededSecret.Of(backup.State), cluster) is { } warning) context.Terminal.WriteError($"warning: {warning}");
             context.Show(NewClusterOptions.FieldsOf(restored).With(RestoreAdvice.Of(backup.State, cluster)));
         }
         catch (ArgumentException e)
         {
             throw NewClusterOptions.Wrong(e);
         }
+    }
+
+    private static string? WarningOf(NeededSecret needed, NewCluster cluster)
+    {
+        if (needed.CountLostIn(cluster) is > 0 and var lost)
+            return $"{lost} join keys and network tokens stop working without the old secret, 'membership secret tokens' lists them after the start";
+        return needed is { Tokens: > 0, IdStart: null } ? "the secret was not checked, try a join token of a network after the start" : null;
     }
 
     private static string Describe(NeededSecret secret) => secret.IdStart ?? (secret.Tokens == 0 ? "any" : "unknown");

@@ -16,8 +16,7 @@ internal static class NewClusterOptions
 
     private static readonly Option<uint?> SkippedNodeIds = new("--skip-node-ids")
     {
-        Description =
-            $"how many node ids to skip, in case the lost cluster issued them (default: {RestoreOptions.UsuallySkippedNodeIds}, or 0 after an import)",
+        Description = "how many node ids to skip, in case the lost cluster issued them (default: 1 to 20 million by cluster id, or 0 after an import)",
         HelpName = "N",
         CustomParser = Parsing.Of<uint?>(word => Parsing.Number<uint>(word), "a number of ids"),
     };
@@ -32,7 +31,7 @@ internal static class NewClusterOptions
 
     private static readonly Option<bool> IsSecretNew = new("--new-secret")
     {
-        Description = "accept a different cluster secret, invalidating all network tokens and join keys",
+        Description = "restore without the old cluster's secret, invalidating all network tokens and join keys",
     };
 
     public static Option<string> Data { get; } = new("--data") { Description = "the data folder", HelpName = "FOLDER", Required = true };

@@ -71,7 +71,7 @@ internal sealed class OfflineCommand(string path, string description, IEnumerabl
             "use a backup or a replica's folder; 'membership import' makes a backup from the state file of a Pilot registry",
         OfflineProblem.SnapshotDamaged => "use another backup or a replica's folder",
         OfflineProblem.NewerFormat => "use a newer version of the CLI",
-        OfflineProblem.OtherSecret => "use the secret file of the old cluster, or set --new-secret to give up all tokens of networks",
+        OfflineProblem.OtherSecret => "set --secret-file to that of the old cluster, or if it is lost, set --new-secret to give them up",
         OfflineProblem.RevisionGone => "use a later revision",
         OfflineProblem.RevisionAhead => "use an earlier revision",
         OfflineProblem.ApplyFailed => "then report this error",

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Membership.Audit;
 using Membership.Events;
+using Membership.State;
 
 namespace Membership.Queries;
 
@@ -51,7 +52,7 @@ public sealed partial class Viewer
     /// <param name="after">The number of the last record on the previous page.</param>
     /// <returns>
     /// The records. The method rejects the backbone and node 0, which have no records. <see cref="Code.AuditTruncated"/> means that some of the requested
-    /// records are no longer stored. The result then contains the oldest revision whose records are all stored.
+    /// records are no longer stored, or that the revision is from another restore. The result then contains the revision from which to read instead.
     /// </returns>
     public QueryResult<AuditAnswer> GetAudit(AuditFilter filter, int? limit = null, ulong? after = null)
     {
@@ -60,6 +61,9 @@ public sealed partial class Viewer
         if (filter.Check() is var code and not Code.Ok) return QueryResult<AuditAnswer>.Rejected(code);
         var audit = _state.Tables.Audit;
         var oldestRevision = audit.Count > 0 ? EventHistory.CompleteFrom(audit) : 0;
+        if (filter.FromRevision is { } from && IsOfAnotherRestore(from))
+            return new(Code.AuditTruncated, new([], null, Math.Max(oldestRevision, RestoreOffsets.LastRestore(_state))) { IsTruncated = true });
+
         var isCut = audit.Count > 0 && audit.First > 1;
         if (isCut && (filter.FromRevision < oldestRevision || after + 1 < audit.First))
             return new(Code.AuditTruncated, new([], null, oldestRevision) { IsTruncated = true });
@@ -80,6 +84,15 @@ public sealed partial class Viewer
         }
 
         return QueryResult<AuditAnswer>.Ok(new(records.DrainToImmutable(), null, oldestRevision) { IsTruncated = isTruncated });
+    }
+
+    // The trail keeps the records from before a restore, so a cursor from the backup's era is valid. Those of the eras that the restore skipped are not.
+    private bool IsOfAnotherRestore(ulong cursor)
+    {
+        var restored = RestoreOffsets.LastRestore(_state);
+        if (cursor >= restored) return RestoreOffsets.IsAhead(cursor, _state.Revision);
+        var backedUp = _state.Tables.Audit.TryGet(FirstFrom(restored) - 1, out var last) ? last.Revision : 0;
+        return RestoreOffsets.StartOfEra(cursor) > backedUp;
     }
 
     // The numbers of the records have no gaps, and a later record never has a lower revision. A binary search therefore finds the first record of a revision.

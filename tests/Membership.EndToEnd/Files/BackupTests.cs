@@ -22,7 +22,7 @@ public sealed class BackupTests(RunningCluster cluster)
         await using var replicas = HostedReplica.Cluster("a", "b", "c");
         File.Copy(Path.Combine(cluster.Folder, "secret"), replicas.SecretFile, overwrite: true);
         var first = (await RestoreAsync("a", "new")).Succeeded();
-        Assert.Equal("1000000000000", first.Value("revision"));
+        Assert.InRange(ulong.Parse(first.Value("revision"), null), 1_000_000_000_000UL, 65_000_000_000_000UL);
         var second = (await RestoreAsync("b", "new", "-o", "json")).Document();
         Assert.Equal(first.Value("digest"), second.GetProperty("digest").GetString());
         Assert.Matches("(?s)suspensions.*peer rules.*numbers", $"{second.GetProperty("revived")}");
@@ -58,6 +58,29 @@ public sealed class BackupTests(RunningCluster cluster)
         ]);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_restore_without_the_right_secret_needs_an_explicit_step(bool hasOtherSecret)
+    {
+        var (network, _) = await cluster.CreateAsync();
+        (await cluster.RunAsync($"join-key create {network}")).Succeeded();
+        var file = cluster.NewPath();
+        (await cluster.RunAsync($"snapshot save {file}")).Succeeded();
+        await using var replicas = HostedReplica.Cluster("a");
+        string[] secret = hasOtherSecret ? ["--secret-file", replicas.SecretFile] : [];
+        string[] restore =
+            ["snapshot", "restore", file, "--data", replicas.DataOf("a"), "--cluster-id", "new", "--replica-id", "a", "--replicas", replicas.ListOf("a")];
+
+        var refused = (await Tool.RunAsync([.. restore, .. secret])).Failed(ExitCode.WrongArgument, "other_secret");
+
+        Assert.Matches(@"\d+ join keys and network tokens need the secret [0-9a-f]{8}….*--secret-file.*--new-secret", refused.Error);
+        Assert.False(Directory.Exists(replicas.DataOf("a")));
+        var restored = await Tool.RunAsync([.. restore, .. secret, "--new-secret"]);
+        Assert.Equal(ExitCode.Ok, restored.ExitCode);
+        Assert.Contains("join keys and network tokens stop working", restored.Error, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Recovery_does_not_ask_for_a_secret_that_was_given_up()
     {
@@ -69,7 +92,8 @@ public sealed class BackupTests(RunningCluster cluster)
         var restored = await Tool.RunAsync(
             "snapshot", "restore", file, "--data", replicas.DataOf("a"), "--cluster-id", "second", "--replica-id", "a", "--replicas", replicas.ListOf("a"),
             "--secret-file", replicas.SecretFile, "--new-secret");
-        Assert.DoesNotContain("join-key revoke", restored.Succeeded().Output, StringComparison.Ordinal);
+        Assert.Equal(ExitCode.Ok, restored.ExitCode);
+        Assert.DoesNotContain("join-key revoke", restored.Output, StringComparison.Ordinal);
         var recovered = await Tool.RunAsync("recover", "--force-new-cluster", "--data", replicas.DataOf("a"), "--cluster-id", "third", "--yes", "-o", "json");
         Assert.Contains("issuer third instead of second", $"{recovered.Document().GetProperty("peers")}", StringComparison.Ordinal);
     }

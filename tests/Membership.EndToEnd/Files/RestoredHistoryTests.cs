@@ -3,6 +3,7 @@ using Membership.Cli.Errors;
 using Membership.Client;
 using Membership.EndToEnd.Infrastructure;
 using Membership.Replication.Offline;
+using Membership.State;
 using Xunit;
 
 namespace Membership.EndToEnd.Files;
@@ -23,32 +24,32 @@ public sealed class RestoredHistoryTests(RunningCluster cluster)
         await using var replicas = HostedReplica.Cluster("a");
         (await RestoreAsync(backup, replicas)).Failed(ExitCode.WrongArgument, "other_secret");
         Assert.False(Directory.Exists(replicas.DataOf("a")));
-        (await RestoreAsync(backup, replicas, "--new-secret")).Succeeded();
+        Assert.Equal(ExitCode.Ok, (await RestoreAsync(backup, replicas, "--new-secret")).ExitCode);
     }
 
     [Theory]
-    [InlineData(1_000_000, 1_000)]
-    [InlineData(5, 0, "--skip-node-ids", "5", "--skip-network-ids", "0")]
-    public async Task New_ids_skip_a_margin_and_a_watcher_of_the_old_history_gets_the_present_state(int nodes, int networks, params string[] more)
+    [InlineData(null, 1_000)]
+    [InlineData(5U, 0, "--skip-node-ids", "5", "--skip-network-ids", "0")]
+    public async Task New_ids_skip_a_margin_and_a_watcher_of_the_old_history_gets_the_present_state(uint? nodes, int networks, params string[] more)
     {
         var (network, node) = await cluster.CreateAsync();
         var backup = await SaveAsync();
         await using var replicas = HostedReplica.Cluster("a");
-        (await RestoreAsync(backup, replicas, ["--new-secret", .. more])).Succeeded();
+        Assert.Equal(ExitCode.Ok, (await RestoreAsync(backup, replicas, ["--new-secret", .. more])).ExitCode);
         replicas.StartAll("new");
         await using var client = replicas.Connect("new");
         using var key = Protocol.Signing.NodeKey.FromSeed(RandomNumberGenerator.GetBytes(32));
         var registered = Assert.IsType<Done<NodeRegistration>>(await client.RegisterNodeAsync(key.PublicKey));
-        Assert.Equal(node.Id.Value + nodes + 1, registered.Answer.Node.Value);
+        Assert.Equal(node.Id.Value + (nodes ?? RestoreOffsets.OfNodeIds("new")) + 1, registered.Answer.Node.Value);
         var created = (await client.CreateNetworkAsync(new() { Creator = node.Id, Name = "later", JoinRule = JoinRule.Open })).Require();
         Assert.Equal(network.Value + networks + 1, created.Network.Value);
 
-        // No cursor of the old cluster may continue unnoticed, whether it is from before or after the backup.
+        // No cursor of the old cluster may continue unnoticed, whether it is from before or after the backup, or from a restore far ahead.
         var saved = Backup.Read(backup).State.Revision;
-        foreach (var cursor in new[] { 0UL, saved, saved + 1, saved + 2, saved + 1_000_000_000 })
+        foreach (var cursor in new[] { 0UL, saved, saved + 1, saved + 2, saved + 1_000_000_000, RestoreOffsets.RevisionAfter(registered.Revision, "other") })
             Assert.IsType<PresentState>(await client.WatchAsync(cursor).FirstAsync());
 
-        // Another restore of the same backup has the same revisions, with other events.
+        // A watcher that names its cluster gets a gap whatever its revision.
         var first = await client.WatchAsync(registered.Revision, new() { HistoryOf = RunningCluster.ClusterId }).FirstAsync();
         Assert.Equal("new", Assert.IsType<PresentState>(first).Cluster);
         Assert.IsType<WatchedEvent>(await client.WatchAsync(registered.Revision, new() { HistoryOf = "new" }).FirstAsync());

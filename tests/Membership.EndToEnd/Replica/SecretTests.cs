@@ -53,7 +53,7 @@ public sealed class SecretTests
         Assert.Equal(["join_token", "join_key"], (await replicas.RunAsync("secret", "tokens", file)).Succeeded().Rows().Skip(1).Select(row => row[2]));
         (await replicas.RunAsync("secret", "retire", file, "--yes")).Failed(ExitCode.Refused, "too_early");
 
-        // A backup names both secrets, and a restore warns of the one that its file lacks.
+        // A backup names both secrets, and a restore refuses a file that lacks one of them.
         (await client.SetJoinRuleAsync(network, JoinRule.Token, "sesame")).Require();
         (await replicas.RunAsync("snapshot", "save", backup)).Succeeded();
         Assert.Equal(2, (await Tool.RunAsync("snapshot", "inspect", backup, "-o", "json")).Document().GetProperty("secrets").GetArrayLength());
@@ -66,7 +66,7 @@ public sealed class SecretTests
         await RestartAsync();
         Assert.Equal(0, (await replicas.RunAsync("secret", "tokens", file, "-o", "json")).Document().GetProperty("tokens").GetArrayLength());
         Assert.Equal((false, true), (await IsValidAsync(former), await IsValidAsync(later)));
-        Assert.Contains("are invalid", (await RestoreAsync("retired", file)).Error, StringComparison.Ordinal);
+        (await RestoreAsync("retired", file)).Failed(ExitCode.WrongArgument, "other_secret");
 
         async Task<string> CreateKeyAsync() => (await client.WithIdempotencyKey("the first key").CreateJoinKeyAsync(network, new() { Uses = 2 })).Require().Key;
 

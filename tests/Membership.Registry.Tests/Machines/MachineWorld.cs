@@ -100,7 +100,9 @@ internal sealed class MachineWorld : IAsyncDisposable
     {
         _group = new(null, 1, clusterId: cluster) { PeerKey = null };
         _group.Clocks[Id] = Clock;
-        if (backup is not null) await Restore.IntoAsync(backup, _group.FolderOf(Id), new(cluster, Id, _group.Addresses, null), new());
+
+        // The replica has no secret of its own here. The registry keeps the one that the join keys need.
+        if (backup is not null) await Restore.IntoAsync(backup, _group.FolderOf(Id), new(cluster, Id, _group.Addresses, null), new() { IsSecretNew = true });
         var replica = await _group.StartAsync(Id, bootstrap: backup is null);
         Service = await SignedService.StartAsync(
             services =>

@@ -52,7 +52,8 @@ internal sealed class EventDelivery(EventRing ring, Func<EventSubjects, NetworkI
         {
             while (true)
             {
-                if (!end.IsCancellationRequested && new EventWaiter(this, from, max, filter) is var waiter && TryWait(waiter))
+                var mayWait = !end.IsCancellationRequested && !ring.IsOfAnotherRestore(from);
+                if (mayWait && new EventWaiter(this, from, max, filter) is var waiter && TryWait(waiter))
                 {
                     await using (GiveUpAt(waiter, end).ConfigureAwait(false)) await waiter.Task.ConfigureAwait(false);
                     if (!isPrompt || waiter.Page is null) await default(ThreadPoolYield);

@@ -94,6 +94,9 @@ internal sealed class EventRing
         Wake();
     }
 
+    /// <summary>Returns true for a revision that is too far ahead to wait for. A reader learns that its events are gone.</summary>
+    public bool IsOfAnotherRestore(ulong from) => RestoreOffsets.IsAhead(from, Volatile.Read(ref _mark).Revision);
+
     /// <summary>Makes all present and later waits and reads fail.</summary>
     public void Close()
     {
@@ -223,7 +226,7 @@ internal sealed class EventRing
     private EventPage ReadHeld(ulong from, int max, Func<AppliedEvent, bool> selects, WatchFilter? by = null)
     {
         var mark = Volatile.Read(ref _mark);
-        if (from > mark.Revision) return new([], from);
+        if (from > mark.Revision) return IsOfAnotherRestore(from) ? Gone(from) : new([], from);
         var position = Find(from, mark);
         if (OldestRevision > from) return Gone(from);
 
