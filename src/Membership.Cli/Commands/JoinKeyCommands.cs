@@ -170,7 +170,8 @@ internal static class JoinKeyCommands
     private static async Task ListAsync(CommandContext context, RegistryConnection registry)
     {
         var network = context.Get(Network);
-        var keys = (await registry.Client.ListJoinKeysAsync(network, registry.ReadOptions, context.Cancel)).Require().Select(key => new Fields
+        var all = (await registry.Client.ListJoinKeysAsync(network, registry.ReadOptions, context.Cancel)).Require();
+        var keys = all.Select(key => new Fields
         {
             { "key_id", key.KeyId },
             { "creator_node_id", key.Creator },
@@ -184,8 +185,12 @@ internal static class JoinKeyCommands
             { "enrols", key.Enrols },
             { "requires_approval", key.RequiresApproval },
             { "node_lifetime_s", (long?)key.NodeLifetime?.TotalSeconds },
+            { "expires_soon", key.ExpiresSoon },
         });
         string[] columns = ["key_id", "uses", "used", "expires_at", "tags", "member_lifetime_s", "enrols", "label"];
-        await context.ShowAsync(new("keys", columns, keys) { Header = new() { { "network_id", network } }, RareColumns = ["requires_approval"] });
+        string[] rare = ["requires_approval", "expires_soon"];
+        await context.ShowAsync(new("keys", columns, keys) { Header = new() { { "network_id", network } }, RareColumns = rare });
+        foreach (var key in all.Where(key => key.ExpiresSoon))
+            context.Terminal.WriteError($"warning: join key {key.KeyId} is in use and expires within a week, give new machines another key before then");
     }
 }

@@ -102,6 +102,8 @@ internal static class Field
     public static readonly Field<long> ExpiresAt = new(
         "expires_at", FieldTypes.Seconds, "The expiry, in Unix seconds. In a request, 0 means no expiry.", "1795436000");
     public static readonly Field<long> ExpiresInS = new("expires_in_s", FieldTypes.Long, "Seconds until the expiry, or 0 for no expiry.", "3600");
+    public static readonly Field<bool> ExpiresSoon = new(
+        "expires_soon", FieldTypes.Flag, "True during the last week of an enrolling key that lasts a month or more and has been used.", "true");
     public static readonly Field<string> BrokenInvariants = new(
         "broken_invariants", FieldTypes.Text, "The first few invariants that the replica's state is known to break.",
         Quoted("I1: network 7 has 2 members and 0 owners"));

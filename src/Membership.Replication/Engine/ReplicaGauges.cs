@@ -75,6 +75,9 @@ internal static class ReplicaGauges
         meter.CreateObservableGauge(
             "membership.members", () => engine.Store.Counts.Members, "{member}", "Memberships in all networks except the backbone.");
         meter.CreateObservableGauge("membership.invites", () => engine.Store.CheapCounts.Invites, "{invite}", "Pending invites.");
+        meter.CreateObservableGauge(
+            "membership.join_keys.expiring", MeasureKeys, "{key}",
+            "Enrolling keys that last a month or more, have been used, and expire within a week, by `membership.network.id`.");
         meter.CreateObservableGauge("membership.state.size", () => engine.Store.Summary.Bytes, "By", "The state size, as counted towards its limit.");
         meter.CreateObservableGauge(
             "membership.outcomes.size", () => engine.Store.Summary.OutcomeBytes, "By", "Deduplication memory used by sessions, outcomes and idempotency keys.");
@@ -99,6 +102,11 @@ internal static class ReplicaGauges
             "membership.values.size", () => engine.Store.CheapCounts.ValueBytes, "By", "The size of all values. Its limit is 256 MiB.");
         meter.CreateObservableGauge(
             "membership.sessions", () => engine.Store.CheapCounts.Sessions, "{session}", "Client sessions kept for request deduplication.");
+
+        IEnumerable<Measurement<int>> MeasureKeys() => engine.Store.Read(0, static (state, _) => state.Tables.FindExpiringKeys(state.ClusterTime))
+            .CountBy(network => network)
+            .Select(keys => new Measurement<int>(keys.Value, new KeyValuePair<string, object?>("membership.network.id", (int)keys.Key.Value)))
+            .DefaultIfEmpty(new(0));
 
         IEnumerable<Measurement<double>> MeasureWindow() =>
             engine.Store.Read(0, static (state, _) => state.AuditWindow) is { } window ? [new(window.TotalSeconds)] : [];

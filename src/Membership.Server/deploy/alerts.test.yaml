@@ -79,6 +79,7 @@ tests:
       - { series: 'membership_log_fsync_duration_seconds_count{otel_scope_membership_replica_id="a"}', values: "0+120x90" }
       - { series: 'membership_clock_skewed{otel_scope_membership_replica_id="a"}', values: "1x90" }
       - { series: 'membership_credentials_refused_total{otel_scope_membership_replica_id="a",membership_code="auth_failed"}', values: "0+120x90" }
+      - { series: 'membership_join_keys_expiring{otel_scope_membership_cluster_id="ops",membership_network_id="1"}', values: "1x90" }
       - { series: 'membership_backup_age_seconds{otel_scope_membership_replica_id="a"}', values: "90000+60x90" }
       - { series: 'membership_state_size_bytes{otel_scope_membership_replica_id="a"}', values: "85x90" }
       - { series: 'membership_state_limit_bytes{otel_scope_membership_replica_id="a"}', values: "100x90" }
@@ -101,6 +102,7 @@ tests:
           - { labels: '{alertname="MembershipCertificateExpires"}', value: 1 }
           - { labels: '{alertname="MembershipCredentialsGuessed"}', value: 1 }
           - { labels: '{alertname="MembershipBackupOld"}', value: 1 }
+          - { labels: '{alertname="MembershipJoinKeyExpires"}', value: 1 }
           - { labels: '{alertname="MembershipStateNearlyFull"}', value: 1 }
           - { labels: '{alertname="MembershipRoomNearlyFull"}', value: 1 }
           - { labels: '{alertname="MembershipConnectionsNearlyFull"}', value: 1 }

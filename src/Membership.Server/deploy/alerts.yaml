@@ -124,6 +124,14 @@ groups:
           summary: A certificate of replica {{ $labels.otel_scope_membership_replica_id }} ({{ $labels.membership_certificate }}) expires in {{ $value | humanizeDuration }}.
           description: Renew the certificate. The replica reads the new files without a restart. Lower the limit of this rule for certificates that are valid for a week or less.
 
+      - alert: MembershipJoinKeyExpires
+        expr: max by (otel_scope_membership_cluster_id, membership_network_id) (membership_join_keys_expiring) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: An enrolling key of network {{ $labels.membership_network_id }} is in use and expires within a week.
+          description: Find it with 'membership join-key list {{ $labels.membership_network_id }}'. Give new machines another key, then revoke this one. Existing members are not affected.
+
       - alert: MembershipCredentialsGuessed
         expr: sum by (otel_scope_membership_replica_id) (rate(membership_credentials_refused_total[5m])) > 1
         for: 10m

@@ -15,11 +15,15 @@ internal sealed record JoinKeyView(uint Id, string Label, long? ExpiresAt, uint 
     /// <summary>True when the machines that the key admits wait for approval.</summary>
     public bool RequiresApproval { get; init; }
 
+    /// <inheritdoc cref="JoinKeyAnswer.ExpiresSoon"/>
+    public bool ExpiresSoon { get; init; }
+
     public static JoinKeyView Of(NetworkId network, JoinKeyAnswer key, MembershipState state) =>
         new(key.Id, key.Label, key.ExpiresAt, key.Uses, key.Used, key.Tags, key.MemberLifetimeS, key.Enrols)
         {
             NodeLifetimeS = key.NodeLifetimeS,
             RequiresApproval = key.RequiresApproval,
+            ExpiresSoon = key.ExpiresSoon,
             IsPaused = state.Tables.Joins.Keys.TryGetValue(new(network, key.Id), out var row) && state.Tables.AreSecretsPaused(network, row.Sponsor),
         };
 }

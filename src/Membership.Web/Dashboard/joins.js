@@ -30,6 +30,7 @@ const admissionOf = key => [
 
 function statusOf(key) {
   if (key.isPaused) return [pill("Paused", "warn"), note("its creator is suspended")];
+  if (key.expiresSoon) return [pill("Expires soon", "warn"), note("give new machines another key")];
   return [pill("Active", "good")];
 }
 

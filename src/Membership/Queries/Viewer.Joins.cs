@@ -24,6 +24,9 @@ public sealed record JoinKeyAnswer(
 
     /// <summary>The lifetime of the nodes that the key registers, in seconds; 0 for permanent nodes.</summary>
     public uint NodeLifetimeS { get; init; }
+
+    /// <summary>True during the last week of an enrolling key that lasts a month or more and has been used. Replace it before machines are rejected.</summary>
+    public bool ExpiresSoon { get; init; }
 }
 
 /// <summary>A join request that waits for a decision.</summary>
@@ -82,6 +85,7 @@ public sealed partial class Viewer
                    Enrols = key.Enrols,
                    RequiresApproval = key.RequiresApproval,
                    NodeLifetimeS = key.NodeLifetimeS,
+                   ExpiresSoon = key.ExpiresSoon(_state.ClusterTime),
                },
         ]);
     }

@@ -71,6 +71,12 @@ internal sealed record JoinKeyRow(
     TokenVerifier Verifier, string Label, NodeId Creator, long CreatedAt, ulong Revision, long End, uint UsesMax, uint Used, ImmutableArray<string> Tags,
     uint MemberLifetimeS)
 {
+    /// <summary>The time before its expiry from which a key can count as expiring soon.</summary>
+    public const long NoticeMs = 7 * TimeSpan.MillisecondsPerDay;
+
+    // An expiry that is given as a date is calculated before the key is created, so it can fall a little short of 28 days.
+    private const long ShortestMonthMs = (28 * TimeSpan.MillisecondsPerDay) - TimeSpan.MillisecondsPerHour;
+
     /// <summary>True when the key also registers nodes.</summary>
     public bool Enrols { get; init; }
 
@@ -88,4 +94,8 @@ internal sealed record JoinKeyRow(
 
     /// <summary>The member that has created the key, itself or by its token; node 0 for none.</summary>
     public NodeId Sponsor => Creator.IsNobody ? TokenSetter : Creator;
+
+    /// <summary>Returns true during the last week of a key that a fleet relies on: it enrols, lasts a month or more, and has been used.</summary>
+    /// <remarks>A key without uses left is deleted, so it never counts.</remarks>
+    public bool ExpiresSoon(long now) => Enrols && Used > 0 && End - CreatedAt >= ShortestMonthMs && End - now <= NoticeMs;
 }

@@ -63,6 +63,19 @@ internal static class LiveRecords
         return t.Ends.StateVersion >= StateVersions.RoleTokens || Version14Expiry.EndsTokens(t, network, setter);
     }
 
+    /// <summary>Returns the network of each live join key that <see cref="JoinKeyRow.ExpiresSoon"/>.</summary>
+    public static List<NetworkId> FindExpiringKeys(this in Tables t, long now)
+    {
+        List<NetworkId> networks = [];
+        foreach (var (due, _) in t.Joins.KeysByEnd.Between(TimeKey.After(now), TimeKey.After(now + JoinKeyRow.NoticeMs)))
+        {
+            var key = t.Joins.Keys.Get(new(due.Network, due.Id));
+            if (key.ExpiresSoon(now) && t.IsLive(due.Network, key, now)) networks.Add(due.Network);
+        }
+
+        return networks;
+    }
+
     /// <summary>Counts the expired members of live networks in the indexes.</summary>
     public static int CountExpiredMembers(this in Tables t)
     {

@@ -27,7 +27,8 @@ public sealed partial class DeployTests
             "--bootstrap", "--metrics", $"{metrics}", "--backups", Path.Combine(replicas.Folder, "backups"),
             "--tls-certificate", Path.Combine(tls, "a.pem"), "--tls-key", Path.Combine(tls, "a.key"), "--tls-authority", Path.Combine(tls, "ca.pem"));
         await replicas.LoggedAsync("a", "Metrics are at");
-        (await replicas.RunAsync("network", "list")).Succeeded();
+        (await replicas.RunAsync("network", "create", "fleet")).Succeeded();
+        (await replicas.RunAsync("member", "list", "fleet")).Succeeded();
         await Tool.RunAsync("network", "list", "--endpoints", replicas.EndPoints, "--token", "another-token-42");
         using var http = new HttpClient { BaseAddress = new($"http://{metrics}") };
         var expressions = ReadExpressions().ToList();
