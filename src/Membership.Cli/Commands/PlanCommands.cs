@@ -81,6 +81,22 @@ internal static class PlanCommands
         }
 
         context.Show(FieldsOf(plan, context.Format));
+        RequireListedMembers(file, plan);
+    }
+
+    // --skip-missing makes every member optional for the plan, so only the file can say which ones are.
+    private static void RequireListedMembers(PlanFile file, Plan plan)
+    {
+        var optional = from network in file.Networks
+                       from member in network.Members ?? []
+                       where member.IsOptional
+                       select new PlanMember(network.Name, member.Node);
+        var missing = plan.KeptOut.Except(optional).GroupBy(member => member.Network, member => member.Node).ToList();
+        if (missing.Count == 0) return;
+        var members = string.Join("; ", missing.Select(nodes => $"{AccessWarning.ListOf([.. nodes])} of {nodes.Key}"));
+        throw new ToolException(
+            ExitCode.MembersKeptOut, "members_kept_out",
+            $"the rest is applied, but a kick or prune keeps out {members}, readmit each with 'membership member set', or delete it from the file");
     }
 
     private static async Task WriteAsync(CommandContext context, RegistryConnection registry, PlanFile file, Plan plan)

@@ -12,6 +12,7 @@ internal enum ExitCode
     Unhealthy = 6,
     FileFailed = 7,
     NotConfirmed = 8,
+    MembersKeptOut = 9,
 
     // By convention, 70 is EX_SOFTWARE of sysexits.h, and 130 is 128 + SIGINT.
     Internal = 70,
@@ -32,6 +33,7 @@ internal static class ExitCodes
         (ExitCode.Unhealthy, "`health` found a problem"),
         (ExitCode.FileFailed, "a local file or folder cannot be read, written or used"),
         (ExitCode.NotConfirmed, "confirmation required: answer yes, or pass --yes"),
+        (ExitCode.MembersKeptOut, "`apply` did everything else, but a kick or an earlier prune keeps out a listed member that is not optional"),
         (ExitCode.Internal, "internal error in the CLI"),
         (ExitCode.Interrupted, "interrupted by Ctrl-C; a request in progress may have taken effect"),
     ];

@@ -40,6 +40,12 @@ internal sealed partial class NetworkPlan
     public IEnumerable<PlanMember> ExpiredMembers =>
         from member in SkippableMembers where _basis.HasExpired(member) && !_held.ContainsKey(member.Node) select new PlanMember(Name, member.Node);
 
+    /// <summary>The listed members that stay out because a caller has removed them.</summary>
+    public IEnumerable<PlanMember> KeptOut =>
+        from member in _wanted.Members ?? []
+        where IsBarred(member) && !_basis.HasExpired(member) && _basis.Barred[(Id, member.Node)].Cause != RemovalCause.Expired
+        select new PlanMember(Name, member.Node);
+
     private NodeId? Owner => _members.Where(member => member.Value.Role == Role.Owner).Select(member => (NodeId?)member.Key).FirstOrDefault();
 
     /// <summary>Returns the remark on a listed member that has expired or, without a date, whose node is not registered.</summary>

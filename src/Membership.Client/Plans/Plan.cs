@@ -51,6 +51,9 @@ public sealed class Plan
     /// <summary>True when one transaction holds all steps with their conditions.</summary>
     public bool IsAtomic { get; }
 
+    /// <inheritdoc cref="NetworkPlan.KeptOut"/>
+    internal IEnumerable<PlanMember> KeptOut => _all.SelectMany(network => network.KeptOut);
+
     /// <summary>The pairs of peers that all networks gain and lose.</summary>
     internal PeerChange Peers => new(_networks.Sum(network => network.Peers.Gained), _networks.Sum(network => network.Peers.Lost));
 

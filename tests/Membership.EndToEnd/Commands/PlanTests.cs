@@ -171,6 +171,27 @@ public sealed class PlanTests(RunningCluster cluster) : IClassFixture<RunningClu
     }
 
     [Theory]
+    [InlineData("", "", true)]
+    [InlineData("", " --skip-missing", true)]
+    [InlineData(""","optional":true""", "", false)]
+    public async Task Apply_does_the_rest_and_then_fails_for_a_required_member_that_was_kicked(string more, string options, bool fails)
+    {
+        var (network, _) = await cluster.CreateAsync();
+        var (name, node) = ((await cluster.Client.GetNetworkAsync(network)).Require().Name, (await cluster.JoinAsync(network)).Id);
+        var file = cluster.Write($$"""{"networks":[{"name":"{{name}}","description":"new","members":[{"node_id":{{node}}{{more}}}]}]}""");
+        (await cluster.Client.KickMemberAsync(network, node)).Require();
+
+        var first = await cluster.RunAsync($"apply {file} --yes{options}");
+        var again = await cluster.RunAsync($"apply {file} --yes{options}");
+
+        Assert.All([first, again], run => Assert.Equal(fails ? ExitCode.MembersKeptOut : ExitCode.Ok, run.ExitCode));
+        Assert.Equal(fails, first.Error.Contains($"keeps out node {node} of {name}", StringComparison.Ordinal));
+        Assert.Equal("new", (await cluster.Client.GetNetworkPolicyAsync(network)).Require().Policy!.Description);
+        (await cluster.RunAsync($"member set {network} {node} member")).Succeeded();
+        (await cluster.RunAsync($"apply {file} --yes{options}")).Succeeded();
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_confirmation_outlasts_the_departure_of_an_optional_member_but_not_a_kick(bool departs)
