@@ -1,5 +1,7 @@
+using System.Security.Cryptography;
 using Membership.Client;
 using Membership.Cluster.Tests.Replicas;
+using Membership.Protocol.Signing;
 using Membership.Queries;
 using Xunit;
 
@@ -13,7 +15,7 @@ internal sealed class VersionProbe(IMembership client, NodeId owner, NodeId memb
     private static readonly NewJoinKey ApprovalKey = new() { Enrols = true, RequiresApproval = true };
 
     /// <summary>Checks all calls in a new network.</summary>
-    public static async Task RunAsync(IMembership client)
+    public static async Task RunAsync(IMembership client, bool isUpgraded)
     {
         var name = $"probe-{Guid.NewGuid():N}";
         var owner = (await client.RegisterNodeAsync(Registrations.NewKey(), name)).Require().Node;
@@ -27,6 +29,7 @@ internal sealed class VersionProbe(IMembership client, NodeId owner, NodeId memb
         await probe.AssertSuspensionAndValuesAsync();
         await probe.AssertOwnershipAndApprovalAsync();
         await probe.AssertRulesAsync();
+        await probe.AssertTokensAndValuesAsync(isUpgraded);
     }
 
     private async Task AssertDefaultsAsync()
@@ -74,7 +77,6 @@ internal sealed class VersionProbe(IMembership client, NodeId owner, NodeId memb
         Assert.True((await client.GetNetworkAsync(id)).Require().IsOwnedByRegistry);
     }
 
-    // The effects of these calls depend on the state version alone. A replica that applied the new rules early would diverge.
     private async Task AssertRulesAsync()
     {
         var key = (await client.GetNodeAsync(member)).Require().PublicKey;
@@ -86,6 +88,22 @@ internal sealed class VersionProbe(IMembership client, NodeId owner, NodeId memb
         (await client.SetMemberAsync(network, member, Role.Member)).Require();
         (await client.DeregisterNodeAsync(owner)).Require();
         Assert.Equal(Role.Member, (await client.GetMemberRoleAsync(network, member)).Require().Role);
+    }
+
+    // The effects of these calls depend on the state version alone. A replica that applied the new rules early would diverge.
+    private async Task AssertTokensAndValuesAsync(bool isUpgraded)
+    {
+        using var key = NodeKey.FromSeed(RandomNumberGenerator.GetBytes(NodeKey.SeedBytes));
+        var node = (await client.RegisterNodeAsync(key.PublicKey)).Require().Node;
+        var own = client.As(ClientIdentity.Node(node, key));
+        (await client.SetMemberAsync(network, node, Role.Owner)).Require();
+        (await own.SetNetworkAdminTokenAsync(network, name)).Require();
+        (await client.TransferOwnershipToRegistryAsync(network)).Require();
+        (await own.LeaveNetworkAsync(node, network)).Require();
+        Assert.Equal(isUpgraded ? null : node, (await client.GetNetworkAsync(network)).Require().AdminTokenSetBy);
+
+        (await client.DeclareValueAsync(new("probe") { Writers = ValueAccess.Holder })).Require();
+        Assert.Equal(isUpgraded ? Code.NotAMember : Code.Ok, (await own.SetValueAsync(node, "probe", name)).Code);
     }
 
     private async Task<List<NodeId>> SelectAsync(NodeSelection selection) =>

@@ -16,9 +16,10 @@ foreach (var file in args) File.WriteAllLines(file, new Membership.Tests.Golden.
 END
 cat > "$at/recorder/Recorder.csproj" <<'END'
 <Project Sdk="Microsoft.NET.Sdk">
-  <PropertyGroup><OutputType>Exe</OutputType></PropertyGroup>
+  <!-- The state machine is internal, and visible to an assembly of this name. -->
+  <PropertyGroup><OutputType>Exe</OutputType><AssemblyName>Membership.Tests</AssemblyName></PropertyGroup>
   <ItemGroup><ProjectReference Include="../src/Membership/Membership.csproj" /></ItemGroup>
 </Project>
 END
 dotnet build "$at/recorder" --nologo -v q -c Release -p:RunAnalyzers=false -p:TreatWarningsAsErrors=false -p:NuGetAudit=false -o "$at/program"
-dotnet "$at/program/Recorder.dll" "$@"
+dotnet "$at/program/Membership.Tests.dll" "$@"

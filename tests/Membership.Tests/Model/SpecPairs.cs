@@ -38,7 +38,7 @@ internal static class SpecPairs
             "culprit", "", "invalid_argument (condition)", "backbone (condition)", "invalid_argument (step)", "backbone (step)", "not_authorized (condition)",
             "condition_failed (condition)", "first step rejected", "later step rejected"),
         .. Row("step", "", "link to a node", "link to a network", "credential replaced"),
-        .. Row("condition", "", "Leader term holds", "Leader term fails", "network is hidden", "member is hidden", "value is hidden"),
+        .. Row("condition", "", "Leader term holds", "Leader term fails", "node is hidden", "network is hidden", "member is hidden", "value is hidden"),
         .. from check in Words("Exists Absent Unchanged")
            from subject in Words("node network member value")
            from result in Words("holds fails")

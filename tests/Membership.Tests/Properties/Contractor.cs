@@ -124,7 +124,7 @@ internal sealed class Contractor(uint version)
         _ = _local.Send(new SetMember(Net, Node, Role.Owner));
         if (_local.Send(new SetNetworkAdminToken(Net, Token), Itself).IsOk) (_tokenSetter, _tokenDate) = (Node, Never);
         _ = _local.Send(new SetJoinRule(Net, JoinRule.Token, Token), Itself);
-        _local.Change(new SetMember(Net, new(1), Role.Owner), new SetMember(Net, Node, Role.Member));
+        _local.Change(new SetMember(Net, new(1), Role.Owner), new SetMember(Net, Node, Role.Admin));
     }
 
     private void Lift()

@@ -57,7 +57,7 @@ public sealed class EventVisibilityTests
     {
         foreach (var e in new Event[] { new NodeRegistered(Guest), new NodeDeregistered(Guest), new NodeKeyRotated(Guest, 2), new TaskExecChanged(Guest, false, true) })
         {
-            Assert.Equal("guest owner net admin", SeenBy(e));
+            Assert.Equal("guest admin", SeenBy(e));
             Assert.Equal("nobody stranger guest member owner net admin", SeenBy(e, DirectoryAccess.Open));
         }
 

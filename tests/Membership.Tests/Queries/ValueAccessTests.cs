@@ -60,7 +60,7 @@ public sealed class ValueAccessTests
     [InlineData("member", ValueAccess.Peers, Insiders)]
     [InlineData("open network", ValueAccess.Peers, "other_token owner admin")]
     [InlineData("cluster", ValueAccess.Viewers, Everyone)]
-    [InlineData("node", ValueAccess.Viewers, Everyone)]
+    [InlineData("node", ValueAccess.Viewers, Insiders)]
     [InlineData("network", ValueAccess.Viewers, Insiders)]
     [InlineData("member", ValueAccess.Viewers, Insiders)]
     [InlineData("open network", ValueAccess.Viewers, Everyone)]
@@ -88,6 +88,20 @@ public sealed class ValueAccessTests
         _local.Change(new DeclareValue(new("motd") { Readers = level }), new SetValue(Hidden, "motd", "a"));
         Assert.Equal(callers, Who(viewer => viewer.GetValue(Hidden, "motd").IsOk, DirectoryAccess.Open));
         Assert.Equal(callers, Who(viewer => viewer.MaySee(_local.Events[0]), DirectoryAccess.Open));
+    }
+
+    [Fact]
+    public void The_viewers_of_the_value_of_a_node_are_those_who_see_the_node()
+    {
+        _local.Change(new DeclareValue(new("host") { Readers = ValueAccess.Viewers, Unique = true }), new SetValue(Member, "host", "a"));
+        Assert.Equal(Everyone, Who(viewer => viewer.GetValue(Member, "host").IsOk, DirectoryAccess.Open));
+        Assert.Equal(Insiders, Who(viewer => viewer.FindValue("host", "a").IsOk));
+        Assert.Equal(Insiders, Who(viewer => viewer.GetValue(Member, "other").Code != viewer.GetValue(new NodeId(99), "other").Code));
+        Assert.Equal(Insiders, Who(viewer => viewer.ListValues(new(Member)).IsOk));
+
+        _local.Change(new SetPeerRules(Hidden, PeerRules.Nobody));
+        foreach (var access in Enum.GetValues<DirectoryAccess>())
+            Assert.Equal("member manager owner token admin", Who(viewer => viewer.GetValue(Member, "host").IsOk, access));
     }
 
     [Fact]

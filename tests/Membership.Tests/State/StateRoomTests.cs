@@ -228,6 +228,7 @@ public sealed class StateRoomTests
         var quarter = new string('x', (int)Limit / 4);
         foreach (var node in Enumerable.Range(4, 20).Select(id => new NodeId((uint)id)))
         {
+            _local.Change(new JoinNetwork(node, Ops));
             foreach (var name in new[] { "note", "more" }) _ = _local.Send(new SetValue(node, name, quarter + quarter[..^200]), Actor.ForNode(node));
         }
 
@@ -262,7 +263,7 @@ public sealed class StateRoomTests
 
         Assert.Equal(Code.ValuesFull, Set(Guest, Guest, "more"));
         Assert.Equal(Code.Ok, Set(Owner, Scope.Of(Ops, Guest), "more"));
-        _local.Change(new SetValue(Guest, "large", Kilobyte + Kilobyte + Kilobyte), new LeaveNetwork(Guest, Ops));
+        _local.Change(new SetValue(Guest, "large", Kilobyte + Kilobyte + Kilobyte), new LeaveNetwork(Guest, Ops), new JoinNetwork(Guest, Ops));
         Assert.Equal(Code.Ok, Set(Guest, Guest, "more"));
     }
 
