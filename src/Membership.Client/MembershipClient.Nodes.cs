@@ -20,7 +20,7 @@ public sealed partial class MembershipClient
     /// <summary>Deletes a node and removes it from every network. An admin or the registry takes over each network that it owned.</summary>
     /// <remarks>
     /// If a registry admin makes the call, the join keys that admitted the machine reject it until <see cref="LiftRemovalAsync"/> or another admission clears
-    /// the removal. The tokens that the node set are revoked, unless it deregisters itself and is neither a guest nor suspended.
+    /// the removal. The tokens that the node set are revoked.
     /// </remarks>
     /// <returns>
     /// Succeeds even if the node does not exist. If a node deregisters itself and then retries, the outcome is unknown because its key is no longer valid.

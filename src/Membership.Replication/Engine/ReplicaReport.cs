@@ -122,8 +122,9 @@ public sealed record ReplicaReport
 
     /// <summary>
     /// The replica's problems, by stable names: <c>unreachable</c>, <c>no_vote</c>, <c>no_leader</c>, <c>diverged</c>, <c>clock_skew</c>,
-    /// <c>disk_paused</c>, <c>fetching_snapshot</c>, <c>not_listed</c>, <c>stale</c>, <c>certificate_unusable</c>, <c>tokens_unusable</c>, the reason for a missing vote
-    /// (<c>waits_to_found</c>, <c>refuses_to_found</c> or <c>has_moved</c>), or the code of the fatal error that stopped it. Empty when there are none.
+    /// <c>disk_paused</c>, <c>fetching_snapshot</c>, <c>not_listed</c>, <c>stale</c>, <c>certificate_unusable</c>, <c>tokens_unusable</c>, the reason for a
+    /// missing vote (<c>waits_to_found</c>, <c>refuses_to_found</c> or <c>has_moved</c>), or the code of the fatal error that stopped it. Empty when there are
+    /// none.
     /// </summary>
     public ImmutableArray<string> Health { get; init; } = [];
 

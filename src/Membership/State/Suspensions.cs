@@ -49,7 +49,7 @@ internal static class Suspensions
     /// <summary>Returns true for a member that is neither expired nor suspended.</summary>
     public static bool HasActiveMember(this in Tables t, NetworkId network, NodeId node) => t.HasMember(network, node) && !t.IsSuspended(network, node);
 
-    /// <summary>Returns <see cref="Code.Ok"/> for an active member of any network. Otherwise the node is suspended in each of its networks, or has none.</summary>
+    /// <summary>Returns <see cref="Code.Ok"/> for an active member of any network. Otherwise the node is suspended in each one, or has none.</summary>
     public static Code CheckActiveAnywhere(this in Tables t, NodeId node)
     {
         if (t.IsSuspended(node)) return Code.Suspended;

@@ -35,8 +35,9 @@ internal static class HistoryCatalogue
                 - The replica responds as soon as there are events, or with none after `wait_ms`. A replica with thousands of watchers serves them one after
                   another, so events may arrive a second late.
                 - If this replica no longer retains the requested events, the response has `gone` and `oldest` instead. Another replica may still have them.
-                - The response also has `gone` for a revision from before a restore, and in place of `cluster.held_records_changed`, because records that expire
-                  or return during a [hold](../time.md#holds) have no events. Read the present state, and continue from its revision.
+                - The response also has `gone` for a revision from before a restore or from another restore, and in place of `cluster.held_records_changed`,
+                  because records that expire or return during a [hold](../time.md#holds) have no events.
+                  Read the present state, and continue from its revision.
                 - The checks run for every page, so a watch closes with `network_not_found` once the caller can no longer see the network.
                 - Network ids can be reused. Events that predate a network's creation belong to an earlier network with the same id.
                 """,
@@ -65,7 +66,10 @@ internal static class HistoryCatalogue
                 NotAdmin,
                 new(NetworkNotFound, "`network_id` is 0."),
                 new(NodeNotFound, "`node_id` is 0."),
-                new(AuditTruncated, "`from_revision` or `after` asks for records that are no longer retained. The error includes `oldest`."),
+                new(
+                    AuditTruncated,
+                    "`from_revision` or `after` asks for records that are no longer retained, or `from_revision` is from another restore. The error "
+                    + "includes `oldest`, the revision from which to read instead."),
                 ListTooLarge,
             ],
             Answer = new()

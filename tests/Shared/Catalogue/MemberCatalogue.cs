@@ -144,7 +144,7 @@ internal static class MemberCatalogue
                 - The target gets the `member` role.
                 - The invites and join keys that it issued for the network are revoked.
                 """,
-            Events = [new("member.demoted", "Always."), KeyEndsByDemotion, InviteEndsByDemotion],
+            Events = [new("member.demoted", "Always."), .. TokensEnd, KeyEndsByDemotion, InviteEndsByDemotion],
             Answer = new() { ["role"] = "Always `member`." },
         },
         new("transfer_ownership")
@@ -195,7 +195,7 @@ internal static class MemberCatalogue
                 - A node that is not a member first joins as a plain member. Pre-assigned roles do not apply.
                 {Admitted}
                 - The member then gets the requested role. If it becomes the owner, it replaces the registry or the previous owner, which becomes an admin.
-                - If the member is demoted, the invites and join keys that it issued for the network are revoked.
+                - If the member is demoted, the tokens, invites and join keys that it issued for the network are revoked.
                 """,
             Events =
             [
@@ -205,6 +205,7 @@ internal static class MemberCatalogue
                 new("network.ownership_transferred", "The member replaces the owner. `old_owner` is 0 for the registry."),
                 new("member.promoted", "The member becomes an admin."),
                 new("member.demoted", "An admin becomes a plain member."),
+                .. TokensEnd,
                 KeyEndsByDemotion,
                 InviteEndsByJoining,
                 InviteEndsByDemotion,

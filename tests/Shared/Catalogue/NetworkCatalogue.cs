@@ -136,8 +136,8 @@ internal static class NetworkCatalogue
                 - The join rule is updated. With `token`, a token in the request replaces the join token. Any other rule deletes the join token, which also sets
                   `token_changed` in the event.
                 - `open` and `token` delete pending invites. Every rule except `approval` deletes pending join requests.
-                - A node that sets a token is recorded as its setter. The token is [revoked](../admission.md#token-revocation) if another caller removes that
-                  node, or if it departs as a [guest](../admission.md#guests) or reaches its fixed expiry.
+                - A node that sets a token is recorded as its setter. The token is [revoked](../admission.md#token-revocation) when that node departs
+                  or becomes a plain member.
                 """,
             Events =
             [
@@ -158,8 +158,8 @@ internal static class NetworkCatalogue
             WhenFull = $"{FullState.Reserve} Removing the token is exempt.",
             Effects = """
                 - The new token replaces the old one, which stops working immediately.
-                - The token acts for the node that set it. It is [revoked](../admission.md#token-revocation) if another caller removes that
-                  node, or if it departs as a [guest](../admission.md#guests) or reaches its fixed expiry.
+                - The token acts for the node that set it. It is [revoked](../admission.md#token-revocation) when that node departs
+                  or becomes a plain member.
                 - While that node is a [suspended](set_member_suspended.md) member, the token's writes get `suspended`, and it sees only what an outsider sees.
                   Suspending a node that has already left the network does not affect the token.
                 """,

@@ -60,7 +60,7 @@ internal static class NodeCatalogue
                 {Succession}
                 {RevokedTokens}
                 - A registry admin's request creates [removals](../admission.md#removals), so the machine cannot return with the join keys that admitted it.
-                  With `allow_return`, it creates none, so the machine may re-enrol as if its lease had lapsed. Its tokens are still revoked.
+                  With `allow_return`, it creates none, so the machine may re-enrol as if its lease had lapsed.
                 - A node that retries its own successful request gets `unknown_signer`, because it no longer exists.
                 """,
             Events =
@@ -116,13 +116,14 @@ internal static class NodeCatalogue
                 - In each enterprise network where the node is a member but not the owner, it gets the role [pre-assigned](set_rbac_preassignments.md) to this
                   id, if any. This happens even if the id is unchanged, so resending it applies roles that were pre-assigned in the meantime. Role change events
                   are ordered by network id.
-                - If a member is demoted, the invites and join keys that it issued for the network are revoked.
+                - If a member is demoted, the tokens, invites and join keys that it issued for the network are revoked.
                 """,
             Events =
             [
                 new("identity.external_id_set", "The external id changes."),
                 new("member.promoted", "For each network in which the node becomes an admin.", "pre_assignment"),
                 new("member.demoted", "For each network in which the node becomes a plain member.", "pre_assignment"),
+                .. TokensEnd,
                 KeyEndsByDemotion,
                 InviteEndsByDemotion,
             ],
@@ -143,8 +144,8 @@ internal static class NodeCatalogue
         new("get_node")
         {
             Purpose = "Nodes use it to look up the keys with which they verify each other's signatures.",
-            Callers = "the node itself, registry admins, the active members and admin tokens of its networks, and callers that manage a network with its "
-                + "invite or join request. If the `DirectoryAccess` option is `open`, every caller is allowed, even without a credential",
+            Callers = "the node itself, registry admins, the active members of its networks, and the owner and admins of a network that has its "
+                + "join request. If the `DirectoryAccess` option is `open`, every caller is allowed, even without a credential",
             Methods = ["GetNodeAsync"],
             Tool = ["node get"],
             Rejections =

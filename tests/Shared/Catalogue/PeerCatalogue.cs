@@ -45,7 +45,7 @@ internal static class PeerCatalogue
                 - The rules govern [`list_peers`](list_peers.md), [`watch_peers`](watch_peers.md), [`are_peers`](are_peers.md), and access to values whose
                   readers are `peers`. Owners and admins get no additional peers.
                 - Under any rules other than `*:*`, a plain member can see only its peers' keys, including through [`get_node`](get_node.md) and events.
-                - All members' ids, roles, tags and events stay visible, as do the rules and any values whose readers are `viewers`.
+                - All members' ids, roles, tags and events stay visible, as do the rules and the network and member values whose readers are `viewers`.
                 """,
             Events = [new("network.peer_rules_changed", "The rules change.")],
             MayYieldNoEvent = true,

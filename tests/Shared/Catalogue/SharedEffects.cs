@@ -31,8 +31,8 @@ internal static class SharedEffects
         """;
 
     public const string RevokedTokens = """
-        - If another caller removes the member, or it is suspended or a guest, the tokens that it set are revoked: the admin token is deleted, the join token is
-          replaced with one that admits nobody, and join keys created with the admin token are revoked. Otherwise, the tokens stay valid.
+        - The tokens that the member set are revoked: the admin token is deleted, the join token is replaced with one that admits nobody, and join keys
+          created with the admin token are revoked.
         """;
 
     /// <summary>The events that any mutation can yield, in place of another event or beside its own. The page of common checks describes them.</summary>
@@ -53,12 +53,18 @@ internal static class SharedEffects
 
     public static EventRow InviteEndsByDemotion { get; } = new("invite.revoked", "For each invite sent by a demoted member.", "inviter_demoted");
 
+    /// <summary>The events for the tokens of a member that departs or is demoted.</summary>
+    public static EventRow[] TokensEnd { get; } =
+    [
+        new("join_key.removed", "For each join key created with the member's admin token.", "revoked"),
+        new("network.admin_token_changed", "The member set the admin token."),
+        new("network.join_rule_changed", "The member set the join token."),
+    ];
+
     /// <summary>The events for the secrets that a departing member knows.</summary>
     public static EventRow[] SecretsOfDeparture { get; } =
     [
-        new("join_key.removed", "For each join key created with the member's admin token, if the member's tokens are revoked.", "revoked"),
-        new("network.admin_token_changed", "The member set the admin token, and its tokens are revoked."),
-        new("network.join_rule_changed", "The member set the join token, and its tokens are revoked."),
+        .. TokensEnd,
         new("join_key.removed", "For each join key created by the member.", "creator_left"),
     ];
 }

@@ -31,7 +31,8 @@ internal static class TransactionCatalogue
         new(
             NotAuthorized,
             "The caller may not read the subject of a condition. For a value, it must be one of the `readers`. For `unchanged` on a network, or any "
-            + "condition on another member, it must be a viewer of the network, as if `DirectoryAccess` were `members`. Other conditions require no "
+            + "condition on another member, it must be a viewer of the network, as if `DirectoryAccess` were `members`. The same goes for a node's "
+            + "values and `unchanged` on a node, which it must be able to [see](../queries.md#nodes). Other conditions require no "
             + "permission."),
         new(ConditionFailed, "A condition does not hold. This check and the previous one run condition by condition."),
         new(

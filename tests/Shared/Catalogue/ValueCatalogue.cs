@@ -38,6 +38,19 @@ internal static class ValueCatalogue
         .. UnknownScope,
     ];
 
+    private static RejectionRow[] StoreGate { get; } =
+    [
+        .. WriterGate,
+        new(NotAMember, "A node stores a value in its own scope, and is not a member of any network."),
+        new(Suspended, "A node stores a value in its own scope, and is suspended or waits for approval in each of its networks."),
+    ];
+
+    private static RejectionRow[] HiddenScope { get; } =
+    [
+        new(NodeNotFound, "The scope is a node that is not registered, or that the caller may not see."),
+        UnknownScope[1],
+    ];
+
     public static CommandEntry[] Entries { get; } =
     [
         new("declare_value")
@@ -78,7 +91,7 @@ internal static class ValueCatalogue
                 | `admins` | registry admins | registry admins | registry admins |
                 | `holder` | the node | the owner, the members with the `admin` role, and the admin token | all holders of the node and of the network |
                 | `peers` | the node's [peers](list_peers.md) | the members that are not suspended | the member's peers in this network |
-                | `viewers` | all callers | the [viewers](../queries.md#viewers) of the network | the viewers of the network |
+                | `viewers` | those who [see the node](../queries.md#nodes) | the [viewers](../queries.md#viewers) of the network | the viewers of the network |
 
                 A cluster value has no holder or peers. With `viewers`, all callers may read it.
                 """,
@@ -95,7 +108,7 @@ internal static class ValueCatalogue
             Fields = new(ScopeFields) { ["json"] = "The content as any JSON value with at most 28 nesting levels. It is stored byte for byte." },
             Rejections =
             [
-                .. WriterGate,
+                .. StoreGate,
                 new(NotAuthorized, "The `scopes` of the declaration do not allow this kind of scope."),
                 new(ValueTooLarge, "The content exceeds the declared `max_bytes`, 64 KiB, or 256 bytes for a unique name."),
                 new(ValueInvalid, "The text is not UTF-8, the JSON is not valid, or the content is JSON under a unique name."),
@@ -136,7 +149,7 @@ internal static class ValueCatalogue
             },
             Rejections =
             [
-                .. WriterGate,
+                .. StoreGate,
                 new(ValueNotUnique, "The name is not declared as unique."),
                 new(ValueInvalid, "The holder has a value with this name that is not a number."),
                 new(RangeFull, "The holder has no number, and every number in the range is taken."),
@@ -189,7 +202,7 @@ internal static class ValueCatalogue
                 BadField,
                 NamesBackbone,
                 HiddenNetwork,
-                .. UnknownScope,
+                .. HiddenScope,
                 new(NotAuthorized, "The caller may not read this name in this scope."),
                 new(ValueNotFound, "The scope has no value with this name."),
             ],
@@ -234,7 +247,7 @@ internal static class ValueCatalogue
                 NamesBackbone,
                 new(AdminRequired, "The request has `nested` for the cluster, and the caller is not a registry admin."),
                 HiddenNetwork,
-                .. UnknownScope,
+                .. HiddenScope,
             ],
             Answer = new(ValueFields("values[].")) { ["values"] = "The values, ordered by network, node and name." },
         },
