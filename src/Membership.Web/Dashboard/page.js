@@ -79,11 +79,15 @@ function poll() {
 
 // An event stream does not tell why it failed. A host with its own login redirects instead of rejecting.
 async function isRejected() {
-  const own = await probe("same-origin");
-  if (own.name !== "TimeoutError") return own.status === 401 || own.status === 403 || own.type === "opaqueredirect";
+  let own = await probe("same-origin");
+  if (own.name === "TimeoutError") {
+    // The browser holds a rejected request while it prompts for a password. It never prompts for a request without credentials.
+    if ((await probe("omit")).status !== 401) return false;
 
-  // The browser holds a rejected request while it prompts for a password. It never prompts for a request without credentials.
-  return (await probe("omit")).status === 401;
+    // The replica responds now, but it may have been stalled during the first probe.
+    own = await probe("same-origin");
+  }
+  return own.name === "TimeoutError" || own.status === 401 || own.status === 403 || own.type === "opaqueredirect";
 }
 
 const probe = credentials => fetch(addressOf("page.svg"), { credentials, redirect: "manual", signal: AbortSignal.timeout(1000) }).catch(problem => problem);
