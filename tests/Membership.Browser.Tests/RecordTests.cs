@@ -18,7 +18,7 @@ public sealed class RecordTests(RunningCluster cluster, PageBrowser browser) : I
         var (network, _) = await cluster.CreateAsync();
         await AddMembersAsync(network, 70);
         await using var page = await browser.OpenAsync(cluster.PageOf("a"));
-        await page.SearchAuditAsync(("network", $"{network.Value}"), ("action", "joined"));
+        await page.SearchAuditAsync(("network", $"#{network.Value}"), ("action", "joined"));
         await Expect(page["#audit-list b"]).ToHaveTextAsync(Enumerable.Repeat("network.joined", 50));
         await page["#audit-search input[name=network]"].ClearAsync();
         await page["#audit-search input[name=action]"].FillAsync("registered");

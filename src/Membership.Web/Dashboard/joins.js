@@ -15,7 +15,7 @@ export function keysPanel({ network }) {
     { id: "status", title: "Status", cell: statusOf },
   ], key => key.id);
   return {
-    elements: [hint("A join key admits machines without approval. Its secret is never shown here. Manage keys with", "membership join-key"), table.element],
+    elements: [hint("A join key admits machines under any join rule. Its secret is never shown here. Manage keys with", "membership join-key"), table.element],
     load: (query, signal) => ask(`api/networks/${network}/joins`, {}, signal),
     show: (summary, query, { keys }) => table.show(keys, "This network has no join keys."),
   };

@@ -81,7 +81,7 @@ form.addEventListener("submit", event => {
   event.preventDefault();
 
   // "Older records" continues this search, whatever is typed afterwards.
-  const words = Object.fromEntries(textFilters.map(name => [name, form.elements[name].value.trim()]));
+  const words = Object.fromEntries(textFilters.map(name => [name, form.elements[name].value.trim().replace(/^#/, "")]));
   parameters = { ...words, since: timeIn("since"), until: timeIn("until") };
   found = [];
   next = null;
