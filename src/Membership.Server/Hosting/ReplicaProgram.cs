@@ -63,6 +63,8 @@ internal static class ReplicaProgram
         if (plan.Tokens.All.Any(token => token.Contains(" #", StringComparison.Ordinal) || token.Contains("\t#", StringComparison.Ordinal)))
             log.LogWarning("An admin token contains a space and '#'. The whole line is the token: write a comment on a line of its own.");
 
+        WarnOfUncoveredNames(plan, log);
+
         // Scripts wait for this line, so its text must not change.
         log.LogInformation("Replica {Replica} of cluster {Cluster} is up, its data in {Folder}.", options.ReplicaId, options.ClusterId, options.DataFolder);
         if (plan.Telemetry.Metrics is { } metrics) log.LogInformation("Metrics are at http://{EndPoint}/metrics.", metrics);
@@ -77,6 +79,17 @@ internal static class ReplicaProgram
         }
 
         if (ReplicaSettings.IsOn(plan.Settings, "dev")) Console.WriteLine(TrialSettings.Describe(plan.Settings, plan.Page?.Port, plan.Page?.Tokens));
+    }
+
+    private static void WarnOfUncoveredNames(ReplicaPlan plan, ILogger log)
+    {
+        if (plan is not { Commands: { Https: not null, Machines: { } machines }, Wire.CertificateFiles: { } files }) return;
+        foreach (var name in machines.FindUncovered(files.Certificate))
+        {
+            log.LogWarning(
+                "The certificate {File} does not cover the name {Name}, so machines that connect directly fail TLS. "
+                + "Add the name with 'membership-server make-certificates', or set wire-tls-certificate.", files.FilePath, name);
+        }
     }
 
     private static void AnnounceCommands(Uri url, ILogger log) =>

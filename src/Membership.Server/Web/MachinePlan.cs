@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
 using Membership.Client;
 using Membership.Replication;
 using Membership.Server.Settings;
@@ -28,6 +29,10 @@ internal sealed record MachinePlan(IReadOnlyList<string> Hosts, IPNetwork? Addre
         if (settings["http"] is null && settings["https"] is null) throw new FormatException($"{HostsSetting}: the routes need a port. Set https or http");
         return new(hosts, settings[AddressesSetting] is { } range ? ReadRange(range) : new MachineRouteOptions().AddressRange);
     }
+
+    /// <summary>Returns the names that a certificate does not cover, without their ports. An agent that uses one fails its TLS handshake.</summary>
+    public IEnumerable<string> FindUncovered(X509Certificate2 certificate) =>
+        Hosts.Select(host => new Uri($"http://{host}").IdnHost).Distinct().Where(name => !certificate.MatchesHostname(name));
 
     /// <summary>Adds node signatures to the services of the web server.</summary>
     /// <param name="web">The services of the web server.</param>
