@@ -61,22 +61,36 @@ internal sealed class RejectedInputs(MembershipReplica replica, AdminTokens toke
         (Code.RangeFull, AllocateValue range) => $"{Quote(range.Name)} from {range.First} to {range.Last}",
         (Code.ValueInvalid, AllocateValue allocation) => DescribeHeld(allocation, caller),
         (_, AllocateValue allocation) => DescribeValue(code, allocation.Scope, allocation.Name, caller),
+        (Code.ValueTaken, SetValue set) => DescribeTaken(set, caller),
         (_, SetValue set) => DescribeValue(code, set.Scope, set.Name, caller),
         (Code.ValueNameInvalid, RemoveValue remove) => $"got {Quote(remove.Name)}",
         (Code.ValueNameInvalid, DeclareValue declare) => $"got {Quote(declare.Declaration.Name)}",
+        (Code.ValueNameInUse or Code.ValueTooLarge, DeclareValue declare) => $"value {Quote(declare.Declaration.Name)}",
         _ => null,
     };
 
     private string? DescribeValue(Code code, Scope scope, string name, Actor? caller) => code switch
     {
         Code.ValueNameInvalid => $"got {Quote(name)}",
-        Code.ValueInvalid or Code.ValueNotUnique => $"value {Quote(name)}",
         Code.NotAMember when scope.Network is null => "a node needs an active membership in some network to store its own values",
 
         // Only admins may read declarations.
         Code.NotAuthorized when caller is { IsAdmin: true } => DescribeScopes(scope, name),
+        Code.NotAuthorized or Code.ValueInvalid or Code.ValueNotUnique or Code.ValueTooLarge or Code.TooManyValues or Code.ValuesFull => $"value {Quote(name)}",
         _ => null,
     };
+
+    // The holder may be another tenant's machine. It is named only if the caller can find this value, and see that node.
+    private string DescribeTaken(SetValue set, Actor? caller)
+    {
+        var holder = replica.Read((set, caller), static (state, of) =>
+        {
+            var viewer = new Viewer(state, of.caller);
+            var found = viewer.FindValue(of.set.Name, of.set.Content, of.set.Scope.Node is null ? null : of.set.Scope.Network).Answer;
+            return found?.Scope.Node is { } node && viewer.GetNode(node).IsOk ? node : NodeId.Nobody;
+        });
+        return holder.IsNobody ? $"value {Quote(set.Name)}" : $"value {Quote(set.Name)}, which node {holder} has with this content";
+    }
 
     private string? DescribeScopes(Scope scope, string name)
     {

@@ -9,7 +9,7 @@ namespace Membership.EndToEnd.Machines;
 public sealed partial class FleetGuideTests(ReadmeAgents agents) : IClassFixture<ReadmeAgents>
 {
     [FactNeeding(Needs.Linux)]
-    public async Task The_commands_approve_move_and_kick_a_machine()
+    public async Task The_commands_approve_move_and_remove_a_machine()
     {
         var page = await File.ReadAllTextAsync(Path.Combine(SourceTree.Root, "src", "docs", "operate", "fleet.md"));
         var blocks = Block().Matches(page).Select(block => block.Groups[1].Value.TrimEnd().Split('\n')).ToList();
@@ -32,7 +32,7 @@ public sealed partial class FleetGuideTests(ReadmeAgents agents) : IClassFixture
         {
             var runs = new List<ToolRun>();
             foreach (var line in blocks[block])
-                runs.Add(await fleet.CliAsync(line["membership ".Length..].Replace("kick ", "kick --yes ", StringComparison.Ordinal)));
+                runs.Add(await fleet.CliAsync(line["membership ".Length..].Replace("deregister ", "deregister --yes ", StringComparison.Ordinal)));
             return runs[^1];
         }
     }
