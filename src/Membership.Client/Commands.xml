@@ -82,4 +82,8 @@
   <cluster_transfer><para>Allowed for registry admins only.</para><para>Rejected: <c>invalid_argument</c>, <c>read_only</c>, <c>admin_required</c>, <c>change_in_progress</c>, <c>replica_not_found</c>, <c>replica_not_ready</c>, <c>not_caught_up</c>.</para></cluster_transfer>
   <correct_cluster_time><para>Allowed for registry admins only.</para><para>Rejected: <c>invalid_argument</c>, <c>admin_required</c>.</para></correct_cluster_time>
   <snapshot_read><para>Allowed for registry admins only.</para><para>Rejected: <c>invalid_argument</c>, <c>admin_required</c>.</para></snapshot_read>
+  <approve_member></approve_member>
+  <rename_member></rename_member>
+  <set_address_range></set_address_range>
+  <get_address_range></get_address_range>
 </commands>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Net;
 using Membership.Audit;
 using Membership.Protocol.Signing;
 using Membership.Queries;
@@ -265,6 +266,22 @@ public abstract class ForwardingMembership(IMembership inner) : IMembership
     public virtual Task<ClientOutcome<MemberSuspension>> SetMemberSuspendedAsync(
         NetworkId network, NodeId target, bool suspended, CancellationToken cancel = default) =>
         Inner.SetMemberSuspendedAsync(network, target, suspended, cancel);
+
+    /// <inheritdoc/>
+    public virtual Task<ClientOutcome<TargetOfNetwork>> ApproveMemberAsync(NetworkId network, NodeId target, CancellationToken cancel = default) =>
+        Inner.ApproveMemberAsync(network, target, cancel);
+
+    /// <inheritdoc/>
+    public virtual Task<ClientOutcome<TargetOfNetwork>> RenameMemberAsync(NetworkId network, NodeId target, string name, CancellationToken cancel = default) =>
+        Inner.RenameMemberAsync(network, target, name, cancel);
+
+    /// <inheritdoc/>
+    public virtual Task<ClientOutcome<uint>> SetAddressRangeAsync(IPNetwork? range, string? valueName = null, CancellationToken cancel = default) =>
+        Inner.SetAddressRangeAsync(range, valueName, cancel);
+
+    /// <inheritdoc/>
+    public virtual Task<ClientOutcome<AddressRangeInfo>> GetAddressRangeAsync(QueryOptions? options = null, CancellationToken cancel = default) =>
+        Inner.GetAddressRangeAsync(options, cancel);
 
     /// <inheritdoc/>
     public virtual Task<ClientOutcome<NodeSuspension>> SetNodeSuspendedAsync(NodeId node, bool suspended, CancellationToken cancel = default) =>

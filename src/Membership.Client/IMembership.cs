@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Net;
 using Membership.Audit;
 using Membership.Protocol.Signing;
 using Membership.Queries;
@@ -295,6 +296,18 @@ public interface IMembership
 
     /// <inheritdoc cref="MembershipClient.SetMemberSuspendedAsync"/>
     Task<ClientOutcome<MemberSuspension>> SetMemberSuspendedAsync(NetworkId network, NodeId target, bool suspended, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.ApproveMemberAsync"/>
+    Task<ClientOutcome<TargetOfNetwork>> ApproveMemberAsync(NetworkId network, NodeId target, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.RenameMemberAsync"/>
+    Task<ClientOutcome<TargetOfNetwork>> RenameMemberAsync(NetworkId network, NodeId target, string name, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.SetAddressRangeAsync"/>
+    Task<ClientOutcome<uint>> SetAddressRangeAsync(IPNetwork? range, string? valueName = null, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.GetAddressRangeAsync"/>
+    Task<ClientOutcome<AddressRangeInfo>> GetAddressRangeAsync(QueryOptions? options = null, CancellationToken cancel = default);
 
     /// <inheritdoc cref="MembershipClient.SetNodeSuspendedAsync"/>
     Task<ClientOutcome<NodeSuspension>> SetNodeSuspendedAsync(NodeId node, bool suspended, CancellationToken cancel = default);

@@ -42,7 +42,7 @@ public sealed partial class MembershipClient
     /// <param name="cancel">Cancels waiting for the response.</param>
     /// <returns><include file="Commands.xml" path="commands/enrol_node/*"/></returns>
     public Task<ClientOutcome<EnrolledNode>> EnrolNodeAsync(NodeKey key, string joinKey, CancellationToken cancel = default) =>
-        As(ClientIdentity.NewKey(key)).MutateAsync(JoinCommands.EnrolNode.With((key.PublicKey, Required(joinKey), null)), cancel);
+        As(ClientIdentity.NewKey(key)).MutateAsync(JoinCommands.EnrolNode.With((key.PublicKey, Required(joinKey), null, null)), cancel);
 
     /// <summary>Clears a key pair's removal, so that the join keys that previously admitted it accept it again.</summary>
     /// <remarks>

@@ -81,6 +81,19 @@ public sealed partial class MembershipReplica
     /// <summary>Returns the used part of the connections or streams of clients, in percent. Null while the replica has no endpoint for clients.</summary>
     internal Func<int>? MeasureConnections { get; set; }
 
+    /// <summary>Returns true when the confirmed state has this version. It waits for a new cluster's first upgrade, but not for a held one.</summary>
+    /// <exception cref="ReplicaUnavailableException">No leader confirmed the state in time.</exception>
+    internal async Task<bool> ReachesVersionAsync(uint version, CancellationToken token)
+    {
+        var checks = Engine.Proposals.Checks;
+        if (!await checks.WaitForVersionAsync(Math.Min(version, ReleaseCheck.OldestStateVersion), canGoElsewhere: false, token).ConfigureAwait(false))
+            throw new ReplicaUnavailableException("No leader has confirmed the state.");
+        return checks.HasVersion(version);
+    }
+
+    /// <inheritdoc cref="Replication.MachineHost"/>
+    internal MachineHost MachineHost { get; init; } = new();
+
     /// <summary>Sets the credentials that are accepted from clients.</summary>
     internal void Accept(IClientCredentials accepted)
     {

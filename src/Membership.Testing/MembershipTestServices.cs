@@ -53,7 +53,7 @@ public static class MembershipTestServices
         services.PostConfigure<RegistryOptions>(options => options.FindTimeOfProof = cluster.ProofTimes.Find);
 
         // The host does not dispose the objects that it receives as instances.
-        services.RemoveAll<MembershipReplica>().AddSingleton(running);
+        services.RemoveAll<MembershipReplica>().AddSingleton(running).RemoveAll<MachineHost>();
         services.RemoveAll<ClusterSecret>().AddSingleton(cluster.Secret);
         services.RemoveAll<TimeProvider>().AddSingleton(cluster.Time);
         services.TryAddSingleton(provider => new RegistryHandlers(

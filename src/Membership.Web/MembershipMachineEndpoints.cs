@@ -15,7 +15,7 @@ namespace Microsoft.AspNetCore.Builder;
 public static class MembershipMachineEndpoints
 {
     /// <summary>
-    /// Serves a machine's whole life: enrolment with an IP address, lease renewal, the peer stream, its own values, logout and key rotation. The host needs
+    /// Serves a machine's whole life: enrolment with an address and a name, lease renewal, the peer stream, its own values, logout and key rotation. The host needs
     /// a replica and <c>AddNodeSignatures</c>.
     /// </summary>
     /// <remarks>
@@ -24,7 +24,7 @@ public static class MembershipMachineEndpoints
     /// All routes except the renewal require HTTPS beyond loopback.
     /// </remarks>
     /// <param name="endpoints">The application, or a group of its routes.</param>
-    /// <param name="options">The address range and the host's additions; null for the defaults.</param>
+    /// <param name="options">The first address range and the host's additions; null for the defaults.</param>
     /// <returns>The routes, so that the application can add conventions to them.</returns>
     /// <exception cref="ArgumentException">An option is invalid.</exception>
     /// <exception cref="InvalidOperationException">The application has no registry, or no node signatures.</exception>
@@ -40,6 +40,7 @@ public static class MembershipMachineEndpoints
         MembershipPeerEndpoints.Map(routes, MachineRoutes.Peers, new(machines.Rendering));
         Map(HttpMethods.Put, MachineRoutes.Value, machines.PublishAsync, "Sets a value of a node.");
         Map(HttpMethods.Put, MachineRoutes.Key, machines.RotateAsync, "Replaces the key of a node.").WithMetadata(RoutePolicy.AdmitsAnyNode);
+        Map(HttpMethods.Put, MachineRoutes.HostName, machines.ClaimAsync, "Stores the host name of a node.").WithMetadata(RoutePolicy.AdmitsAnyNode);
         Map(HttpMethods.Post, MachineRoutes.Logout, machines.LeaveAsync, "Deregisters a node.").WithMetadata(RoutePolicy.AdmitsAnyNode);
         return routes;
 

@@ -1,5 +1,6 @@
 using Membership.Client;
 using Membership.Protocol.Answers;
+using Membership.Queries;
 
 namespace Membership.Cli.Commands;
 
@@ -69,6 +70,20 @@ internal sealed record HealthCheck(string Name, string Subject, string? Problem)
     {
         if (first is not { IsTruncated: true, Records: [var oldest, ..] }) yield break;
         yield return new("audit_window", Cluster, StateWarnings.OfAuditWindow(now - DateTimeOffset.FromUnixTimeMilliseconds(oldest.Time))) { IsAdvice = true };
+    }
+
+    /// <summary>Checks the machines' addresses. The problems are advice, because restarting or not restarting a replica changes none of them.</summary>
+    /// <param name="info">The stored range; null when it could not be read.</param>
+    /// <param name="replicas">The replicas, which say how their options differ from it.</param>
+    public static IEnumerable<HealthCheck> OfAddresses(AddressRangeInfo? info, IEnumerable<ReplicaAnswer> replicas)
+    {
+        foreach (var host in replicas.Where(replica => replica.AddressAdvice is not null))
+            yield return new("same_address_range", host.Replica, host.AddressAdvice) { IsAdvice = true };
+        if (info is not { Range: { } range }) yield break;
+
+        var full = $"every address of {range} is used, so new machines share one or get none: choose a larger range with 'membership address-range set'";
+        yield return new("addresses_free", Cluster, info.Used < info.Capacity ? null : full) { IsAdvice = true };
+        yield return new("addresses_unique", Cluster, info.Conflicts is [var first, ..] ? AddressRangeCommands.Describe(first, info) : null) { IsAdvice = true };
     }
 
     /// <summary>Checks what the cluster reports about its replicas: their roles, health, secrets, tokens, certificates and digests.</summary>

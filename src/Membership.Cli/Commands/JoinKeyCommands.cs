@@ -48,7 +48,7 @@ internal static class JoinKeyCommands
 
     private static readonly Option<bool> RequiresApproval = new("--requires-approval")
     {
-        Description = "with --enrols: new members have no access until 'member resume' approves them",
+        Description = "with --enrols: new members have no access until 'member approve'",
     };
 
     private static readonly Option<TimeSpan?> NodeLifetime = new("--node-lifetime")
@@ -58,11 +58,17 @@ internal static class JoinKeyCommands
         CustomParser = Parsing.OfTime(Parsing.Lifetime, "a time such as 1d"),
     };
 
+    private static readonly Option<string> ExternalId = new("--external-id")
+    {
+        Description = "with --enrols: the person to whom the machines belong; each new node gets this external id",
+        HelpName = "ID",
+    };
+
     public static IEnumerable<ToolCommand> All =>
     [
         new ChangeCommand(
             "join-key create", "Creates a join key, which admits nodes under any join rule. No other command shows the key.",
-            [Network, Label, End, Uses, Tags, MemberLifetime, Enrols, RequiresApproval, NodeLifetime], CreateAsync),
+            [Network, Label, End, Uses, Tags, MemberLifetime, Enrols, RequiresApproval, NodeLifetime, ExternalId], CreateAsync),
 
         new RegistryCommand("join-key list", "Lists a network's join keys, without their secrets.", [Network, ConnectionOptions.Consistency], ListAsync),
 
@@ -104,7 +110,7 @@ internal static class JoinKeyCommands
         if (result.AwaitsApproval)
         {
             context.Terminal.WriteError(
-                $"warning: the machine waits for approval, a manager can approve it with 'membership member resume {result.Network} {result.Node}'");
+                $"warning: the machine waits for approval, a manager can approve it with 'membership member approve {result.Network} {result.Node}'");
         }
 
         if (result is not { KeyNotApplied: true, Existing: var wasMember }) return;
@@ -123,6 +129,8 @@ internal static class JoinKeyCommands
     {
         if (context.Get(RequiresApproval) && !context.Get(Enrols))
             throw ToolException.WrongArgument($"only a key that enrols can require approval, add {Enrols.Name}");
+        if (context.Get(ExternalId) is not null && !context.Get(Enrols))
+            throw ToolException.WrongArgument($"only a key that enrols can give an external id, add {Enrols.Name}");
         if (context.Get(NodeLifetime) is not null && (context.Get(Uses) is null || context.Get(End) is null))
             throw ToolException.WrongArgument($"a machine whose lease lapses can return only with a valid key, so set both {Uses.Name} and {End.Name}");
         var key = new NewJoinKey
@@ -134,6 +142,7 @@ internal static class JoinKeyCommands
             Enrols = context.Get(Enrols),
             RequiresApproval = context.Get(RequiresApproval),
             NodeLifetime = context.Get(NodeLifetime),
+            ExternalId = context.Get(ExternalId),
         };
         if (context.Get(End) is { } expiry) key = key with { Expiry = expiry };
         await context.ShowAsync(
@@ -150,6 +159,7 @@ internal static class JoinKeyCommands
                 { "enrols", created.Enrols },
                 { "requires_approval", created.RequiresApproval },
                 { "node_lifetime_s", (long?)created.NodeLifetime?.TotalSeconds },
+                { "external_id", key.ExternalId },
             }).ExplainTagsAsync(key.Tags);
         if (key is { MemberLifetime: not null, Uses: > 1 })
             context.Terminal.WriteError($"warning: a guest can rejoin under a new key pair with a new lifetime, give each its own key with {Uses.Name} 1");
@@ -186,9 +196,10 @@ internal static class JoinKeyCommands
             { "requires_approval", key.RequiresApproval },
             { "node_lifetime_s", (long?)key.NodeLifetime?.TotalSeconds },
             { "expires_soon", key.ExpiresSoon },
+            { "external_id", key.ExternalId },
         });
         string[] columns = ["key_id", "uses", "used", "expires_at", "tags", "member_lifetime_s", "enrols", "label"];
-        string[] rare = ["requires_approval", "expires_soon"];
+        string[] rare = ["requires_approval", "expires_soon", "external_id"];
         await context.ShowAsync(new("keys", columns, keys) { Header = new() { { "network_id", network } }, RareColumns = rare });
         foreach (var key in all.Where(key => key.ExpiresSoon))
             context.Terminal.WriteError($"warning: join key {key.KeyId} is in use and expires within a week, give new machines another key before then");

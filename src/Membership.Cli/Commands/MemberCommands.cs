@@ -22,21 +22,12 @@ internal static class MemberCommands
         CustomParser = Parsing.Of<IdOrName<NodeId>>(IdOrName.ParseNode, IdOrName.NodeForms),
     };
 
-    private static readonly Option<string> Role = new("--role")
-    {
-        Description = "only members with this role",
-        HelpName = "owner|admin|member",
-        CustomParser = Parsing.Of<string>(word => word is "owner" or "admin" or "member" ? word : null, "owner, admin or member"),
-    };
-
     private static readonly Argument<Role> NewRole = new("ROLE")
     {
         Description = "the role to assign; a replaced owner becomes an admin",
         HelpName = "owner|admin|member",
         CustomParser = Parsing.Of<Role>(word => word.Length > 0 && RoleText.TryParse(word, out var role) ? role : null, "owner, admin or member"),
     };
-
-    private static readonly Option<string> Tag = new("--tag") { Description = "only members with this tag", HelpName = "TAG" };
 
     private static readonly Argument<IdOrName<NodeId>> OneOrAll = new("NODE")
     {
@@ -56,9 +47,6 @@ internal static class MemberCommands
 
     public static IEnumerable<ToolCommand> All =>
     [
-        new RegistryCommand(
-            "member list", "Lists a network's members in join order.", [Network, Role, Tag, ConnectionOptions.Consistency], ListAsync),
-
         new ChangeCommand(
             "member join", "Adds a node to a network. For the node itself and registry admins.", [Network, Node, .. JoinToken.Options],
             (context, registry) => context.ShowAsync(
@@ -138,32 +126,6 @@ internal static class MemberCommands
             Leaving = node,
         };
         return change.RunAsync(() => context.ShowAsync(registry.Client.KickMemberAsync(network, node, context.Cancel), NetworkFields.Of));
-    }
-
-    private static Task ListAsync(CommandContext context, RegistryConnection registry)
-    {
-        var (network, role, tag) = (context.Get(Network), context.Get(Role), context.Get(Tag));
-        if (tag is not null && TagFormat.FindProblem([tag]) is { } problem) context.Terminal.WriteError($"warning: {problem}");
-        var members = registry.Client.EnumerateNodesAsync(network, registry.ReadOptions, context.Cancel)
-            .Where(member => (role is null || member.Role.ToText() == role) && (tag is null || member.Tags.Contains(tag)))
-            .Select(member => new Fields
-            {
-                { "node_id", member.Address.Node },
-                { "address", member.Address },
-                { "role", member.Role == Membership.Role.None ? null : member.Role.ToText() },
-                { "member_tags", member.Tags },
-                { "task_exec", member.TaskExec },
-                { "joined_at", Timestamp.OfSeconds(member.JoinedAt) },
-                { "expires_at", Timestamp.OfEnd(member.ExpiresAt) },
-                { "tags_set_by", member.TagsSetBy },
-                { "expiry_set_by", member.ExpirySetBy },
-                { "suspended", member.IsSuspended },
-                { "node_suspended", member.IsNodeSuspended },
-                { "awaits_approval", member.AwaitsApproval },
-            });
-        string[] columns = ["node_id", "address", "role", "member_tags", "task_exec", "joined_at", "expires_at"];
-        string[] rare = ["suspended", "node_suspended", "awaits_approval"];
-        return context.ShowAsync(new("nodes", columns, members) { Header = new() { { "network_id", network } }, RareColumns = rare });
     }
 
     private static Task TagsAsync(CommandContext context, RegistryConnection registry)

@@ -12,6 +12,9 @@ namespace Membership.Cli.Commands;
 /// <summary><c>membership node …</c></summary>
 internal static class NodeCommands
 {
+    // Each network takes a query.
+    private const int NetworksDescribedMax = 100;
+
     private static readonly Argument<IdOrName<NodeId>> Node = Arguments.Node();
     private static readonly Argument<string> NewKeyFile = new("FILE") { Description = "the private key file to create; - for stdout" };
     private static readonly Argument<string> ExternalId = new("EXTERNAL-ID") { Description = "up to 256 bytes; \"\" for none" };
@@ -19,6 +22,8 @@ internal static class NodeCommands
 
     private static readonly Option<PublicKey?> KeyFilter = Arguments.PublicKey("only the node that has or had this public key");
     private static readonly Option<bool> IgnoreCase = new("--ignore-case") { Description = "ignore the case of ASCII letters in --external-id" };
+
+    private static readonly Option<DateTimeOffset?> NotSeenSince = Arguments.NotSeenSince();
 
     private static readonly Option<bool> Overdue = new("--overdue")
     {
@@ -76,7 +81,7 @@ internal static class NodeCommands
 
         new RegistryCommand(
             "node list", "Lists nodes with their keys and external ids. Registry admins only.",
-            [KeyFilter, ExternalIdFilter, IgnoreCase, Overdue, ConnectionOptions.Consistency],
+            [KeyFilter, ExternalIdFilter, IgnoreCase, Overdue, NotSeenSince, ConnectionOptions.Consistency],
             (context, registry) =>
             {
                 var selection = NodeSelection.All with
@@ -85,6 +90,7 @@ internal static class NodeCommands
                     ExternalId = context.Get(ExternalIdFilter),
                     Exact = !context.Get(IgnoreCase),
                     LeaseOverdue = context.Get(Overdue),
+                    NotSeenSince = context.Get(NotSeenSince),
                 };
                 var found = registry.Client.EnumerateNodesAsync(selection, registry.ReadOptions, context.Cancel);
                 var nodes = (selection.LeaseOverdue ? found.OrderBy(node => node.ExpiresAt) : found).Select(node => new Fields
@@ -98,32 +104,17 @@ internal static class NodeCommands
                     { "expires_at", Timestamp.OfEnd(node.ExpiresAt) },
                     { "suspended", node.IsSuspended },
                     { "renewed_at", Timestamp.OfEnd(node.RenewedAt) },
+                    { "last_seen", Timestamp.OfEnd(node.LastSeen) },
                 });
                 if (selection.LeaseOverdue) return context.ShowAsync(new("nodes", ["node_id", "expires_at", "renewed_at", "external_id"], nodes));
                 string[] columns = ["node_id", "address", "task_exec", "registered_at", "public_key", "external_id"];
 
                 // A script may rely on the external id being last.
-                string[] rare = context.Terminal.IsRedirected ? ["suspended"] : ["suspended", "renewed_at"];
+                string[] rare = context.Terminal.IsRedirected ? ["suspended"] : ["suspended", "last_seen"];
                 return context.ShowAsync(new("nodes", columns, nodes) { RareColumns = rare });
             }),
 
-        new RegistryCommand(
-            "node get", "Shows a node.", [Node, ConnectionOptions.Consistency],
-            (context, registry) => context.ShowAsync(registry.Client.GetNodeAsync(context.Get(Node), registry.ReadOptions, context.Cancel), node => new()
-            {
-                { "node_id", node.Node },
-                { "public_key", node.PublicKey },
-                { "key_version", node.KeyVersion },
-                { "task_exec", node.TaskExec },
-                { "registered_at", Timestamp.OfSeconds(node.RegisteredAt) },
-                { "networks", node.Networks },
-                { "external_id", node.ExternalId },
-                { "expires_at", Timestamp.OfEnd(node.ExpiresAt) },
-                { "lifetime_s", (long?)node.Lifetime?.TotalSeconds },
-                { "lifetime_set_by", node.LifetimeSetBy },
-                { "suspended", node.IsSuspended },
-                { "renewed_at", Timestamp.OfEnd(node.RenewedAt) },
-            })),
+        new RegistryCommand("node get", "Shows a node, with its names and addresses.", [Node, ConnectionOptions.Consistency], GetAsync),
 
         new ChangeCommand(
             "node rotate-key", "Replaces a node's key. For the node itself (with its old key) and registry admins.", [Node, NewKey],
@@ -152,6 +143,36 @@ internal static class NodeCommands
             "node deregister", "Deletes a node and removes it from every network. For the node itself and registry admins.",
             [Node, AllowReturn, CommonOptions.Yes], DeregisterAsync),
     ];
+
+    private static async Task GetAsync(CommandContext context, RegistryConnection registry)
+    {
+        var reading = registry.Client.GetNodeAsync(context.Get(Node), registry.ReadOptions, context.Cancel);
+        List<MemberInfo> memberships = [];
+        foreach (var network in (await reading).Require().Networks.Take(NetworksDescribedMax))
+        {
+            if (await MachineCommands.FindAsync(context, registry, network, context.Get(Node)) is { } member) memberships.Add(member);
+        }
+
+        await context.ShowAsync(reading, node => new()
+        {
+            { "node_id", node.Node },
+            { "public_key", node.PublicKey },
+            { "key_version", node.KeyVersion },
+            { "task_exec", node.TaskExec },
+            { "registered_at", Timestamp.OfSeconds(node.RegisteredAt) },
+            { "networks", node.Networks },
+            { "external_id", node.ExternalId },
+            { "expires_at", Timestamp.OfEnd(node.ExpiresAt) },
+            { "lifetime_s", (long?)node.Lifetime?.TotalSeconds },
+            { "lifetime_set_by", node.LifetimeSetBy },
+            { "suspended", node.IsSuspended },
+            { "renewed_at", Timestamp.OfEnd(node.RenewedAt) },
+            { "last_seen", Timestamp.OfEnd(node.LastSeen) },
+            { "fingerprint", node.PublicKey.Fingerprint },
+            { "names", memberships.Select(member => member.Name).OfType<string>().Distinct().ToList() },
+            { "ip_addresses", memberships.Select(member => member.IpAddress).OfType<string>().Distinct().ToList() },
+        });
+    }
 
     private static Task DeregisterAsync(CommandContext context, RegistryConnection registry)
     {

@@ -5,6 +5,7 @@ using Membership.Cli.Output;
 using Membership.Client;
 using Membership.Protocol.Answers;
 using Membership.Protocol.Requests;
+using Membership.Queries;
 
 namespace Membership.Cli.Commands;
 
@@ -75,7 +76,9 @@ internal static class StatusCommands
             var replicas = (await registry.Client.GetClusterStatusAsync(context.Cancel)).Require();
             var audit = await registry.Client.GetAuditAsync(filter: null, new() { Limit = 1, Consistency = Consistency.Stale }, context.Cancel);
             var window = HealthCheck.OfAudit((audit as Done<AuditPage>)?.Answer, DateTimeOffset.UtcNow);
-            return ([.. HealthCheck.OfCluster(replicas), .. window], ReplicaAnswer.ToleranceOf(replicas));
+            var range = await registry.Client.GetAddressRangeAsync(new() { Consistency = Consistency.Stale }, context.Cancel);
+            var addresses = HealthCheck.OfAddresses((range as Done<AddressRangeInfo>)?.Answer, replicas);
+            return ([.. HealthCheck.OfCluster(replicas), .. addresses, .. window], ReplicaAnswer.ToleranceOf(replicas));
         }
         catch (MembershipRequestException e) when (e.MayRetry)
         {

@@ -21,7 +21,7 @@ internal static class SuspensionCommands
             "member suspend", "Suspends a member of an enterprise network. It loses its peers and permissions, but keeps its role, tags and values.",
             [Network, Node, CommonOptions.Yes], SuspendMemberAsync),
 
-        new ChangeCommand("member resume", "Resumes a suspended member, or approves one that waits for approval.", [Network, Node], ResumeMemberAsync),
+        new ChangeCommand("member resume", "Resumes a suspended member. It also approves a waiting one.", [Network, Node], ResumeMemberAsync),
 
         new ChangeCommand("node suspend", "Suspends a node in all its networks. Registry admins only.", [Node, CommonOptions.Yes], SuspendNodeAsync),
 

@@ -50,6 +50,13 @@ internal static class Arguments
         CustomParser = Parsing.Of<PublicKey?>(word => Membership.PublicKey.TryParse(word, out var key) ? key : null, PublicKeyForm),
     };
 
+    public static Option<DateTimeOffset?> NotSeenSince() => new("--not-seen-since")
+    {
+        Description = "only machines that were last seen before this: a time ago such as 30d, or a date in UTC",
+        HelpName = "TIME",
+        CustomParser = Parsing.OfTime(Parsing.Moment, "a time such as 30d, or a date in UTC such as 2030-12-31"),
+    };
+
     public static Argument<Expiry> End() => new("END")
     {
         Description = ExpiryForms,

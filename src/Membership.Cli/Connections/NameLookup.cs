@@ -3,16 +3,12 @@ using Membership.Cli.Errors;
 using Membership.Cli.Infrastructure;
 using Membership.Cli.Output;
 using Membership.Protocol.Requests;
-using Membership.Queries;
 
 namespace Membership.Cli.Connections;
 
 /// <summary>Finds the ids of networks and nodes by their names, and completes network names in a shell.</summary>
 internal static class NameLookup
 {
-    // The maximum number of nodes that an error lists. Many nodes can have the same external id, for example all devices of one person.
-    private const int NodesShown = 10;
-
     // The time limit is short, because the user has pressed the Tab key and waits for the names.
     private static readonly TimeSpan CompletionLimit = TimeSpan.FromSeconds(1);
 
@@ -21,14 +17,11 @@ internal static class NameLookup
     /// <exception cref="Client.MembershipRequestException">The registry refused the request.</exception>
     public static async Task ResolveAsync(CommandContext context, RegistryConnection registry)
     {
-        foreach (var network in context.AllOf<NetworkId>())
-        {
-            if (network.Name is { } name) network.Id = await FindNetworkAsync(context, registry, name);
-        }
-
+        foreach (var network in context.AllOf<NetworkId>()) await ResolveAsync(context, registry, network);
+        var nodes = new NodeLookup(context, registry, network => ResolveAsync(context, registry, network));
         foreach (var node in context.AllOf<NodeId>())
         {
-            if (node.Name is { } externalId) node.Id = await FindNodeAsync(context, registry, externalId);
+            if (node.Name is { } word) node.Id = await nodes.FindAsync(word);
         }
     }
 
@@ -67,18 +60,6 @@ internal static class NameLookup
             $"you can see no network '{name}', {Advice.For(Code.NetworkNotFound)}; to join a closed network, use its id");
     }
 
-    private static async Task<NodeId> FindNodeAsync(CommandContext context, RegistryConnection registry, string externalId)
-    {
-        var nodes = registry.Client.EnumerateNodesAsync(new NodeSelection(ExternalId: externalId), registry.ReadOptions, context.Cancel);
-        var found = await nodes.Take(NodesShown + 1).Select(node => node.Address.Node).ToListAsync(context.Cancel);
-        if (found is [var only]) return only;
-        if (found.Count == 0)
-        {
-            throw new ToolException(
-                ExitCode.Refused, Code.NodeNotFound.ToName(), $"no node has the external id '{externalId}', {Advice.For(Code.NodeNotFound)}");
-        }
-
-        var shown = string.Join(", ", found.Take(NodesShown)) + (found.Count > NodesShown ? " and more" : "");
-        throw ToolException.WrongArgument($"nodes {shown} have the external id '{externalId}', use a node id");
-    }
+    private static async Task<NetworkId> ResolveAsync(CommandContext context, RegistryConnection registry, IdOrName<NetworkId> network) =>
+        network.Name is { } name ? network.Id = await FindNetworkAsync(context, registry, name) : network.Id;
 }

@@ -12,6 +12,7 @@ internal static class CommandTree
 {
     private static readonly Dictionary<string, string> GroupDescriptions = new(StringComparer.Ordinal)
     {
+        ["address-range"] = "Shows and changes the range of the machines' IP addresses.",
         ["cluster"] = "Manages the cluster's replicas, leadership and time.",
         ["invite"] = "Sends, lists and responds to network invites.",
         ["join-key"] = "Manages join keys, which admit nodes to a network.",

@@ -11,7 +11,7 @@ internal sealed class IdOrName<T>
 
     public IdOrName(string name) => Name = name;
 
-    /// <summary>The name of a network or the external id of a node; null when the command line has the id.</summary>
+    /// <summary>The name of a network, or the word that names a node; null when the command line has the id.</summary>
     public string? Name { get; }
 
     /// <exception cref="InvalidOperationException">The name is not resolved yet.</exception>
@@ -26,20 +26,30 @@ internal sealed class IdOrName<T>
 internal static class IdOrName
 {
     public const string NodeId = "a node id (1 to 4294967295)";
-    public const string NodeForms = $"{NodeId} or an external id such as @alice";
+    public const string NodeForms = "a node id, an IP address, a name such as laptop or laptop.NETWORK, or an external id such as @alice";
     public const string NetworkForms = "a network id (0 to 65535) or a network name; @42 is the network named 42";
 
-    private const char NameSign = '@';
+    public const char NameSign = '@';
 
     /// <summary>Reads a node id. Node 0 does not exist.</summary>
     public static NodeId? ParseNodeId(string word) => Parsing.Number<uint>(word) is { } id and > 0 ? new NodeId(id) : null;
 
-    /// <summary>Reads a node id, or an external id after <see cref="NameSign"/>.</summary>
+    /// <summary>Reads a node id, an IP address, a member's name with or without its network, or an external id after <see cref="NameSign"/>.</summary>
     public static IdOrName<NodeId>? ParseNode(string word)
     {
-        if (word is [NameSign, _, ..]) return new(word[1..]);
-        return ParseNodeId(word) is { } id ? new(id) : null;
+        if (ParseNodeId(word) is { } id) return new(id);
+        return word is [NameSign, _, ..] || IsAddress(word) || SplitName(word) is not null ? new(word) : null;
     }
+
+    public static bool IsAddress(string word) => AddressPlan.ParseAddress(word) is not null;
+
+    /// <summary>Reads <c>NAME</c> or <c>NAME.NETWORK</c> in any case, as DNS does. Returns null for any other word.</summary>
+    public static (string Name, IdOrName<NetworkId>? Network)? SplitName(string word) => ExternalIdFolding.Fold(word).Split('.') switch
+    {
+        [var name] when MemberNames.IsValid(name) => (name, null),
+        [var name, var rest] when MemberNames.IsValid(name) && ParseNetwork(rest) is { } network => (name, network),
+        _ => null,
+    };
 
     /// <summary>Reads a network id or a network name. A word of digits is an id, unless it begins with <see cref="NameSign"/>.</summary>
     public static IdOrName<NetworkId>? ParseNetwork(string word)

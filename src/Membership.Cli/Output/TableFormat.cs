@@ -46,7 +46,7 @@ internal static class TableFormat
     // No field follows the last column, so its text may have spaces.
     private static string CellOf(object? value, bool isLast) => isLast ? TextFormat.Of(value) : TextFormat.AsCell(value);
 
-    private static bool IsDefault(object? value) => value is false or PeerRules { IsDefault: true };
+    private static bool IsDefault(object? value) => value is null or false or PeerRules { IsDefault: true };
 
     private static bool HasValue(IReadOnlyList<Fields> rows, string name) =>
         rows.Count is 0 or Listing.RowsInPart || rows.Any(row => TextFormat.Of(row[name]) != TextFormat.Nothing);

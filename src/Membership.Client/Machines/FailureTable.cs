@@ -49,6 +49,7 @@ internal static class FailureTable
 {
     private const string RetryDelayKey = "Retry-After";
     private const string FailedJoinKey = "Membership.Denied";
+    private const string NodeKey = "Membership.Node";
 
     private static Meaning MeaningOf(Exception failure) => failure switch
     {
@@ -90,6 +91,13 @@ internal static class FailureTable
         {
             get => failure.Data[RetryDelayKey] as TimeSpan? ?? (failure as MembershipRequestException)?.RetryAfter;
             set => failure.Data[RetryDelayKey] = value;
+        }
+
+        /// <summary>The node that a rejected enrolment has created, and that waits for approval; null for none.</summary>
+        public NodeId? WaitingNode
+        {
+            get => failure.Data[NodeKey] as NodeId?;
+            set => failure.Data[NodeKey] = value;
         }
 
         /// <summary>True when only an admin or a new join key can end the rejection.</summary>

@@ -18,6 +18,10 @@ public sealed class MachineClientOptions
     /// <summary>A join key that allows enrolment; null or empty for a machine that is already a member, or that your host admits in another way.</summary>
     public string? JoinKey { get; set; }
 
+    /// <summary>The name that the machine claims, of up to 256 bytes; null or empty to send none. Defaults to this computer's host name.</summary>
+    /// <remarks>An approver sees it, and each new membership gets its name from it. Changing it renames no member.</remarks>
+    public string? HostName { get; set; } = Dns.GetHostName();
+
     /// <summary>The expected cluster id, or null. If it is missing or outdated, the first enrolment is rejected, and the client adopts the host's id.</summary>
     public string? Cluster { get; set; }
 
@@ -64,6 +68,7 @@ public sealed class MachineClientOptions
     {
         var copy = (MachineClientOptions)MemberwiseClone();
         copy.JoinKey = string.IsNullOrWhiteSpace(JoinKey) ? null : JoinKey.Trim();
+        copy.HostName = string.IsNullOrWhiteSpace(HostName) ? null : HostName.Trim();
         return copy;
     }
 
@@ -78,6 +83,9 @@ public sealed class MachineClientOptions
                 $"{HostHandler.TextOf(exposed)} would receive the join key without TLS. Use https://. "
                 + "On a trusted network, you can set AllowPlaintextTokens here and Registry:InsecurePlaintext on the hosts instead.");
         }
+
+        if (!string.IsNullOrWhiteSpace(HostName) && ClaimHostName.CheckHostName(HostName.Trim()) is not null)
+            throw new ArgumentException("HostName must have at most 256 bytes, and no control character.");
 
         ArgumentNullException.ThrowIfNull(EnrolmentRoute);
         ArgumentNullException.ThrowIfNull(PeersRoute);

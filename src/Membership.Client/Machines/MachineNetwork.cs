@@ -15,6 +15,8 @@ public sealed class MachineNetwork
         Role = RoleText.TryParse(json.GetProperty(MachineFields.Role).GetString(), out var role) ? role : Role.None;
         Tags = [.. json.GetProperty(MachineFields.Tags).EnumerateArray().Select(static tag => tag.GetString()!)];
         Address = json.TryGetProperty(MachineFields.Address, out var address) ? IPAddress.Parse(address.GetString()!) : null;
+        MemberName = json.TryGetProperty(MachineFields.MemberName, out var name) ? name.GetString() : null;
+        Conflict = json.TryGetProperty(MachineFields.AddressConflicts, out var conflicts) ? ReadConflict(conflicts[0]) : null;
         AddressRange = json.TryGetProperty(MachineFields.AddressRange, out var range) ? IPNetwork.Parse(range.GetString()!) : null;
         ExpiresAt = json.TryGetProperty(MachineFields.ExpiresAt, out var seconds) ? DateTimeOffset.FromUnixTimeSeconds(seconds.GetInt64()) : null;
         IsSuspended = json.TryGetProperty(MachineFields.Suspended, out _);
@@ -29,6 +31,9 @@ public sealed class MachineNetwork
 
     /// <summary>The network's name.</summary>
     public string Name { get; }
+
+    /// <summary>The machine's name in this network, which is a DNS label; null for none.</summary>
+    public string? MemberName { get; }
 
     /// <summary>The machine's role.</summary>
     public Role Role { get; }
@@ -58,6 +63,15 @@ public sealed class MachineNetwork
     /// <summary>True when values are missing, because those of the machine's networks have more than 160 KiB together.</summary>
     public bool IsTruncated { get; }
 
+    /// <summary>True when the machine should have an address here, but has none.</summary>
+    internal bool LacksAddress => this is { IsSuspended: false, Address: null, AddressRange: not null };
+
+    /// <summary>The first peer that the host leaves out, because the machine has its address for another node; null for none.</summary>
+    internal (NodeId Peer, string Address)? Conflict { get; }
+
     /// <summary>Returns the name and the address, if there is one.</summary>
     public override string ToString() => Address is null ? Name : $"{Name} ({Address})";
+
+    private static (NodeId, string) ReadConflict(JsonElement json) =>
+        (new(json.GetProperty(MachineFields.Node).GetUInt32()), json.GetProperty(MachineFields.Address).GetString()!);
 }

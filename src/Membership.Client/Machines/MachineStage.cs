@@ -14,6 +14,9 @@ internal sealed record MachineStage(MachineState State)
 
     public const string Renewing = "Renewing the lease";
 
+    // It sorts after the names of all tasks, whose failures may be its cause.
+    private const string Addresses = "~addresses";
+
     /// <summary>Is replaced whenever the machine loses its access. The response to a request of an earlier period is ignored.</summary>
     public object Period { get; private init; } = new();
 
@@ -50,6 +53,9 @@ internal sealed record MachineStage(MachineState State)
 
     public bool IsLoggedOut => State.Status is MachineStatus.Leaving or MachineStatus.Left;
 
+    /// <summary>The networks in which the machine lacks an address.</summary>
+    public ImmutableArray<NetworkId> Unaddressed => [.. State.Networks.Where(static own => own.LacksAddress).Select(static own => own.Network)];
+
     /// <summary>The failure of each task's latest attempt.</summary>
     public ImmutableSortedDictionary<string, Exception> Failures { get; private init; } =
         ImmutableSortedDictionary.Create<string, Exception>(StringComparer.Ordinal);
@@ -78,7 +84,7 @@ internal sealed record MachineStage(MachineState State)
     }
 
     /// <summary>
-    /// Records a rejected enrolment. If the machine is suspended or awaits approval, the host's steps have not run, so the join key stays due.
+    /// Records a rejected enrolment. If the machine is suspended or awaits approval, a custom route's steps have not run, so the join key stays due.
     /// </summary>
     public MachineStage Denied(MembershipRequestException denial)
     {
@@ -89,7 +95,8 @@ internal sealed record MachineStage(MachineState State)
             Code.Suspended => MachineStatus.Suspended,
             _ => MachineStatus.Joining,
         };
-        return this with { State = State with { Status = status }, JoinKey = status is MachineStatus.Joining ? JoinKeyStep.Presented : JoinKeyStep.Due };
+        var state = State with { Status = status, Node = denial.WaitingNode ?? State.Node };
+        return this with { State = state, JoinKey = status is MachineStatus.Joining ? JoinKeyStep.Presented : JoinKeyStep.Due };
     }
 
     /// <summary>Adopts a whole list. A new cluster id means a restore, which can bring back former values, and even a former node id.</summary>
@@ -102,8 +109,11 @@ internal sealed record MachineStage(MachineState State)
         };
         var next = Adopt(state, cluster).Confirmed() with { Lifetime = list.Lifetime };
         if (IsRestoredAs(cluster)) next = next with { JoinKey = JoinKeyStep.Due };
-        if (state.Networks != State.Networks && state.Networks.Any(NeedsAddress)) next = next with { RenewedAt = null };
-        return next.With(Following, failure: null);
+        if (state.Networks == State.Networks && State.IsCurrent) return next.With(Following, failure: null);
+
+        // A renewal allocates missing addresses, but only a limited number at once.
+        if (!next.Unaddressed.IsEmpty && !next.Unaddressed.SequenceEqual(Unaddressed)) next = next with { RenewedAt = null };
+        return next.With(Addresses, AddressProblems.Find(state.Networks)).With(Following, failure: null);
     }
 
     /// <summary>Returns the stage after a failed stream, or after the registry has rejected the signing key.</summary>
@@ -158,10 +168,6 @@ internal sealed record MachineStage(MachineState State)
 
     private MachineStage Confirmed() => JoinKey is JoinKeyStep.Unconfirmed ? this with { JoinKey = JoinKeyStep.Due } : this;
 
-    // A renewal allocates the address of a membership that has just become active, unless an enrolment has done so.
-    private bool NeedsAddress(MachineNetwork own) => own is { IsSuspended: false, Address: null, AddressRange: not null }
-        && !State.Networks.Any(former => former.Network == own.Network && !former.IsSuspended);
-
     // The lease may have lapsed, so the machine enrols again. The registry rejects that if an admin has removed it.
     private MachineStage Lost(Exception failure)
     {
@@ -174,7 +180,7 @@ internal sealed record MachineStage(MachineState State)
         this with { State = state, Period = new(), HasNode = false, Lifetime = null, RenewedAt = null, Failures = Failures.Clear() };
 }
 
-/// <summary>Whether a member has to present its join key again, so that a new key takes effect, or the host's steps run after an approval.</summary>
+/// <summary>Whether a member has to present its join key again, so that a new key takes effect, or a custom route's steps run after an approval.</summary>
 internal enum JoinKeyStep
 {
     /// <summary>It has to, once a host has shown that the saved peers are from its registry. An enrolment at another registry would replace them.</summary>

@@ -41,7 +41,8 @@ public sealed record MachineState
 
     /// <summary>The error that the client is retrying after, or null. It is not saved.</summary>
     /// <remarks>
-    /// A rejection with a code is a <see cref="MembershipRequestException"/>. A failed renewal or publication shows here even while the peers are current.
+    /// A rejection with a code is a <see cref="MembershipRequestException"/>. A failed renewal or publication shows here even while the peers are current,
+    /// and so does a missing or colliding address.
     /// </remarks>
     [JsonIgnore]
     public Exception? Failure { get; internal init; }
@@ -62,6 +63,9 @@ public sealed record MachineState
             Networks = value is { } json ? ReadNetworks(json) : [];
         }
     }
+
+    /// <summary>The host name that the registry has for the machine; empty for none. Null if the host accepts none.</summary>
+    internal string? StoredHostName => Machine?.TryGetProperty(MachineFields.HostName, out var name) is true ? name.GetString() : null;
 
     /// <summary>Reads the result of <see cref="ToJson"/>.</summary>
     /// <exception cref="JsonException">The text is damaged.</exception>
@@ -92,7 +96,7 @@ public sealed record MachineState
         {
             return [.. machine.GetProperty(MachineFields.Networks).EnumerateArray().Select(static network => new MachineNetwork(network))];
         }
-        catch (Exception e) when (e is KeyNotFoundException or InvalidOperationException or FormatException or ArgumentException)
+        catch (Exception e) when (e is KeyNotFoundException or InvalidOperationException or FormatException or ArgumentException or IndexOutOfRangeException)
         {
             throw new JsonException("The machine's own record is damaged.", e);
         }

@@ -11,6 +11,7 @@ internal sealed class MachineTasks
 
     private static readonly TimeSpan ShortestLifetime = TimeSpan.FromSeconds(Limits.Production.EphemeralLifetimeMinS);
     private static readonly TimeSpan AwayMax = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan IntervalWithoutAddress = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan SaveIntervalMin = TimeSpan.FromSeconds(1);
 
     // A host accepts a signature for two minutes, and the machine's clock may be one minute ahead.
@@ -42,6 +43,7 @@ internal sealed class MachineTasks
         _retries.RepeatAsync(MachineStage.Following, static now => !now.IsLoggedOut, _follower.FollowAsync),
         _retries.RepeatAsync("Presenting the join key", HasNode, _follower.PresentKeyAsync),
         _retries.RepeatAsync(MachineStage.Renewing, HasNode, RenewAsync),
+        _retries.RepeatAsync("Sending the host name", HasNode, ClaimAsync),
         _retries.RepeatAsync("Returning to the preferred host", HasNode, ReturnHomeAsync),
         _retries.RepeatAsync(LoggingOut, static now => now.IsLoggedOut, LeaveAsync),
         _folder is null ? Task.CompletedTask : _retries.RepeatAsync(Rotating, HasNode, RotateAsync),
@@ -78,6 +80,19 @@ internal sealed class MachineTasks
         if (!await _routes.TryReturnHomeAsync(new(_keys.Current, state), _stop).ConfigureAwait(false)) return;
         _stage.Update(static now => now with { Moves = now.Moves + 1 });
     }
+
+    // Sends once for each node, so that a lagging host or a clone with another name cannot make it repeat.
+    private async Task ClaimAsync(Action succeeded)
+    {
+        if (!LacksHostName(_stage.Value)) succeeded();
+        var now = await _stage.WaitAsync(LacksHostName, _stop).ConfigureAwait(false);
+        await _calls.SendAsNodeAsync(now, signer => _routes.ClaimAsync(_options.HostName!, signer, _stop)).ConfigureAwait(false);
+        succeeded();
+        await _stage.WaitAsync(next => next.Generation != now.Generation, _stop).ConfigureAwait(false);
+    }
+
+    private bool LacksHostName(MachineStage now) =>
+        _options.HostName is { } name && now is { HasNode: true, State: { IsCurrent: true, StoredHostName: { } stored } } && stored != name;
 
     private async Task PublishChangesAsync(string route, Action succeeded)
     {
@@ -119,7 +134,7 @@ internal sealed class MachineTasks
         var share = 1 - (JitterMax * Random.Shared.NextDouble());
         while (await _stage.WaitAsync(HasNode, _stop).ConfigureAwait(false) is { RenewedAt: { } renewedAt } now)
         {
-            var left = (IntervalFor(now.Lifetime) * share) - Time.GetElapsedTime(renewedAt);
+            var left = (IntervalFor(now) * share) - Time.GetElapsedTime(renewedAt);
             if (left <= TimeSpan.Zero) return;
             using var due = new CancellationTokenSource(left, Time);
             using var ends = CancellationTokenSource.CreateLinkedTokenSource(_stop, due.Token);
@@ -129,10 +144,12 @@ internal sealed class MachineTasks
         }
     }
 
-    private TimeSpan IntervalFor(TimeSpan? lifetime)
+    private TimeSpan IntervalFor(MachineStage now)
     {
-        var interval = (lifetime ?? ShortestLifetime) / RenewalsPerLifetime;
-        return interval == TimeSpan.Zero || interval > _options.RenewalIntervalMax ? _options.RenewalIntervalMax : interval;
+        var longest = _options.RenewalIntervalMax;
+        if (!now.Unaddressed.IsEmpty && IntervalWithoutAddress < longest) longest = IntervalWithoutAddress;
+        var interval = (now.Lifetime ?? ShortestLifetime) / RenewalsPerLifetime;
+        return interval == TimeSpan.Zero || interval > longest ? longest : interval;
     }
 
     private async Task RotateAsync(Action succeeded)

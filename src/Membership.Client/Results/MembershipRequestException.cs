@@ -25,6 +25,10 @@ public sealed class MembershipRequestException : Exception
         RequestId = requestId;
     }
 
+    /// <summary>Reports a lasting problem of a machine that no request has caused.</summary>
+    internal MembershipRequestException(Code code, string message)
+        : base(message) => (Code, CodeName, Failures) = (code, code.ToName(), []);
+
     /// <summary>The code; null for a code that this library does not know.</summary>
     public Code? Code { get; }
 

@@ -11,7 +11,7 @@ internal static class AllCommands
     [
         .. RowsOf(typeof(NodeCommands)), .. RowsOf(typeof(NetworkCommands)), .. RowsOf(typeof(MemberCommands)), .. RowsOf(typeof(InviteCommands)),
         .. RowsOf(typeof(JoinCommands)), .. RowsOf(typeof(CertificateCommands)), .. RowsOf(typeof(ValueCommands)), .. RowsOf(typeof(TransactionCommands)),
-        .. RowsOf(typeof(PeerCommands)), .. RowsOf(typeof(HistoryCommands)), .. RowsOf(typeof(ClusterCommands)),
+        .. RowsOf(typeof(PeerCommands)), .. RowsOf(typeof(MachineCommands)), .. RowsOf(typeof(HistoryCommands)), .. RowsOf(typeof(ClusterCommands)),
     ];
 
     /// <summary>The commands that only stock clients of the Pilot Protocol send.</summary>

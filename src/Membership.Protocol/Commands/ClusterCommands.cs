@@ -39,6 +39,7 @@ internal static class ClusterCommands
         ExpiryHoldMs = a.Maybe(Field.ExpiryHoldMs, r => r.ExpiryHoldMs),
         BrokenInvariants = a.Maybe(Field.BrokenInvariants, r => r.BrokenInvariants),
         FileProblem = a.Maybe(Field.FileProblem, r => r.FileProblem),
+        AddressAdvice = a.Maybe(Field.AddressAdvice, r => r.AddressAdvice),
         CertificateUntil = a.Maybe(Field.CertificateUntil, r => r.CertificateUntil),
         Renewal = a.Maybe(Field.Renewal, r => r.Renewal),
         Health = a.Take(Field.Health, r => r.Health),

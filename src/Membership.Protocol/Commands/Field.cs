@@ -19,6 +19,9 @@ internal static class Field
         "actor_role", FieldTypes.Text, "The caller's role in the network, if that authorized the command. Otherwise node, key, admin or system.",
         Quoted("node"));
     public static readonly Field<NodeAddress> Address = new("address", FieldTypes.Address, "The address of the node in the network.", Quoted("1:0001.0000.0002"));
+    public static readonly Field<string> AddressAdvice = new(
+        "address_advice", FieldTypes.Text, "How this host's address options differ from the stored range, and what to do.",
+        Quoted("its option has 10.8.0.0/16, but it serves the stored range 100.64.0.0/10"));
     public static readonly Field<string> AdminToken = new(
         "admin_token", FieldTypes.Token, "A registry or network admin token, as an alternative to the header.", Quoted("secret"));
     public static readonly Field<NodeId> AdminTokenSetBy = new(
@@ -45,8 +48,11 @@ internal static class Field
         "audit_reason", FieldTypes.Note, "A reason to record in the audit trail, up to 256 bytes.", Quoted("ticket 4711"));
     public static readonly Field<bool> AwaitsApproval = new(
         "awaits_approval", FieldTypes.Flag, "True if the member is suspended until a manager approves it, because its join key requires that.", "true");
+    public static readonly Field<bool> AwaitsSteps = new(
+        "awaits_steps", FieldTypes.Flag, "True while the member has no peers, because a host has yet to run its enrolment steps.", "true");
     public static readonly Field<ReadOnlyMemory<byte>> Bytes = new("bytes", FieldTypes.Base64, "The content as bytes, in base64.", Quoted("AQID"));
     public static readonly Field<ulong> Call = new("call", FieldTypes.ULong, "Echoes the request's call field. Needed only by wire protocol clients.", "1");
+    public static readonly Field<uint> Capacity = new("capacity", FieldTypes.UInt, "The number of usable addresses.", "4194302");
     public static readonly Field<RemovalCause> Cause = new(
         "cause", FieldTypes.RemovalCause, "The reason: kicked, deregistered, expired, left, removed or suspended. Later releases add causes.",
         Quoted("kicked"));
@@ -56,6 +62,8 @@ internal static class Field
         "certificate_until", FieldTypes.Long, "The earliest certificate expiry, in Unix ms.", "1795436000000");
     public static readonly Field<string> Check = new(
         "check", TextType.OneOf("exists", "absent", "unchanged", "leader"), "What must hold: exists, absent, unchanged or leader.", Quoted("exists"));
+    public static readonly Field<string> ClaimedName = new(
+        "claimed_name", FieldTypes.Text, "The host name that a waiting machine claims. Nothing verifies it.", Quoted("laptop"));
     public static readonly Field<bool> Cleared = new("cleared", FieldTypes.Flag, "True when the policy was removed.", "true");
     public static readonly Field<string> ClientAddress = new("client_address", FieldTypes.Text, "The address at which the replica serves clients.", Quoted("10.0.0.1:7001"));
     public static readonly Field<long> Clock = new("clock", FieldTypes.Long, "The replica's clock, in Unix ms.", "1763900000000");
@@ -69,6 +77,8 @@ internal static class Field
     public static readonly NamedField Conditions = new("conditions", "The transaction takes effect only if all of these hold.", "[]");
     public static readonly Field<bool> Confirm = new(
         "confirm", FieldTypes.Flag, "True to confirm that the clocks are correct, which lets the cluster delete the expired records on hold.", "false");
+    public static readonly NamedField Conflicts = new(
+        "conflicts", "Up to ten peers that a machine does not get, because it has their address for another node.");
     public static readonly Field<int> ConnectionsPercent = new(
         "connections_percent", FieldTypes.Int, "Utilization of the replica's connection or stream limit, in percent.", "40");
     public static readonly Field<string> ConnectionId = new(
@@ -89,6 +99,7 @@ internal static class Field
     public static readonly Field<string> Detail = new("detail", FieldTypes.Text, "Details about this occurrence of the error.", Quoted("no leader is known"));
     public static readonly Field<bool> Details = new("details", FieldTypes.Flag, "For network 0: adds the key and the external id of each node.", "true");
     public static readonly Field<string> Digest = new("digest", FieldTypes.Text, "A hash of the whole state, hexadecimal.", Quoted("9f86d081884c7d659a2feaa0c55ad015"));
+    public static readonly NamedField EarlierRemoval = new("earlier_removal", "The removal of a waiting machine's key pair from this network.");
     public static readonly Field<bool> Enabled = new("enabled", FieldTypes.Flag, "The new value.", "true");
     public static readonly Field<bool> Enrols = new("enrols", FieldTypes.Flag, "True when the join key also registers nodes.", "true");
     public static readonly Field<ImmutableArray<string>> EndPoints = new(
@@ -152,6 +163,7 @@ internal static class Field
         "include_self", FieldTypes.Flag, "True to return the node itself in self. A change to its values then resets the list.", "true");
     public static readonly Field<NodeId> InviterId = new("inviter_id", FieldTypes.AnyNode, "The inviting node.", "1");
     public static readonly NamedField Invites = new("invites", "The invites.");
+    public static readonly Field<string> IpAddress = new("ip_address", FieldTypes.Text, "The member's IP address.", Quoted("100.64.0.1"));
     public static readonly Field<ulong> IssuedAt = new("issued_at", FieldTypes.ULong, "When the client created the request, in Unix seconds.", "1763900000");
     public static readonly Field<JoinRule> JoinRule = new("join_rule", FieldTypes.JoinRule, "Who may join: open, token, invite or approval.", Quoted("open"));
     public static readonly Field<NodeId> JoinTokenSetBy = new(
@@ -171,10 +183,13 @@ internal static class Field
             + "It is not needed if this key signs the request.",
         Quoted("1763900000:ixldrVor1wZYOGCy1KoATe/YeiXUMnYzbpxYqjyLcIcKZv+I2V0NgyU1erFezlJjuvd1eLZT/6eKry6N6EOhDw=="));
     public static readonly Field<uint> KeyVersion = new("key_version", FieldTypes.UInt, "The version of the node's key, starting at 1.", "1");
+    public static readonly Field<uint> Moved = new("moved", FieldTypes.UInt, "The number of members whose address has changed.", "0");
     public static readonly Field<long> OwnStateBytesMax = new(
         "own_state_bytes_max", FieldTypes.Long, "This replica's own state size limit. The cluster uses the lowest among its voters.", "39845888");
     public static readonly Field<string> OnBehalfOf = new(
         "on_behalf_of", FieldTypes.Note, "The person that a registry admin acts for, up to 256 bytes. It grants no permissions.", Quoted("user-17"));
+    public static readonly Field<string> Range = new(
+        "range", FieldTypes.Text, "The IPv4 or IPv6 range of the machines' addresses in CIDR notation, or none.", Quoted("10.8.0.0/16"));
     public static readonly Field<bool> RequireNew = new(
         "require_new", FieldTypes.Flag, "True to fail with key_in_use if the key is already registered.", "true");
     public static readonly Field<bool> RequiresApproval = new(
@@ -187,6 +202,8 @@ internal static class Field
     public static readonly Field<long> Lag = new("lag", FieldTypes.Long, "The number of committed entries that the replica has not applied.", "0");
     public static readonly Field<long> LagMs = new("lag_ms", FieldTypes.Long, "The time since the replica was last known to be current.", "0");
     public static readonly Field<uint> Last = new("last", FieldTypes.UInt, "The highest number of the range.", "254");
+    public static readonly Field<long> LastSeen = new(
+        "last_seen", FieldTypes.Seconds, "When the node last renewed, with or without a lease, in Unix seconds.", "1763900000");
     public static readonly Field<string> Leader = new("leader", FieldTypes.Text, "The id of the leader.", Quoted("a"));
     public static readonly Field<long> LeaseGraceMs = new("lease_grace_ms", FieldTypes.Long, "The remaining grace period of ephemeral nodes after an outage.", "86400000");
     public static readonly Field<bool> LeaseOverdue = new("lease_overdue", FieldTypes.Flag, "True for only the nodes that have stopped renewing.", "true");
@@ -204,6 +221,8 @@ internal static class Field
     public static readonly Field<uint> MaxMembers = new("max_members", FieldTypes.UInt, "The member limit, or 0 for unlimited.", "50");
     public static readonly Field<long> MemberLifetimeS = new(
         "member_lifetime_s", new NumberType<long>(0, uint.MaxValue), "The lifetime in seconds of memberships granted by this key, or 0 for no expiry.", "3600");
+    public static readonly Field<string> MemberName = new(
+        "name", FieldTypes.Text, "The member's name: a DNS label in lower case that is not all digits.", Quoted("laptop"));
     public static readonly Field<ImmutableArray<string>> MemberTags = new("member_tags", FieldTypes.Texts, "The tags of the member.", """["gateway"]""");
     public static readonly Field<uint> Members = new("members", FieldTypes.UInt, "The number of members.", "2");
     public static readonly Field<ulong> MinRevision = new(
@@ -227,6 +246,8 @@ internal static class Field
         "node_lifetime_s", new NumberType<long>(0, uint.MaxValue), "Makes the nodes that the key registers ephemeral, with this lifetime in seconds.", "300");
     public static readonly Field<bool> NodeSuspended = new("node_suspended", FieldTypes.Flag, "True when the node is suspended in all its networks.", "true");
     public static readonly NamedField Nodes = new("nodes", "The members.");
+    public static readonly Field<long> NotSeenSince = new(
+        "not_seen_since", FieldTypes.Seconds, "Selects the nodes that were last seen before this time, in Unix seconds.", "1763900000");
     public static readonly Field<ulong> Number = new("number", FieldTypes.ULong, "The position of the record in the audit trail.", "7");
     public static readonly Field<long> Offset = new("offset", FieldTypes.Long, "The position in the snapshot.", "0");
     public static readonly Field<NodeId> OldOwner = new("old_owner", FieldTypes.AnyNode, "The former owner, or 0 for the registry.", "1");
@@ -320,6 +341,7 @@ internal static class Field
     public static readonly NamedField Steps = new(
         "steps", "The writes, which are applied in order.",
         """[{"type":"create_network","name":"ops","join_rule":"open"},{"type":"join_network","node_id":2,"network_id":{"step":0}}]""");
+    public static readonly Field<bool> Stored = new("stored", FieldTypes.Flag, "False until a host or an admin has stored a range.", "true");
     public static readonly Field<bool> Suspended = new(
         "suspended", FieldTypes.Flag, "True if the member or node is suspended, and so has no peers or permissions.", "true");
     public static readonly Field<ImmutableArray<string>> Tags = new(
@@ -343,6 +365,8 @@ internal static class Field
     public static readonly Field<bool> ToRegistry = new("to_registry", FieldTypes.Flag, "True to hand the network to the registry.", "true");
     public static readonly Field<uint> Uses = new("uses", FieldTypes.UInt, "How many nodes the key can admit, or 0 for unlimited.", "1");
     public static readonly NamedField Value = new("value", "The value.");
+    public static readonly Field<string> ValueName = new(
+        "value_name", FieldTypes.Text, "The member value that holds each machine's offset in the range.", Quoted("address.number"));
     public static readonly Field<ImmutableArray<string>> ValueNames = new(
         "value_names", new ListType<string>(FieldTypes.Text, FieldTypes.ItemsKeptMax), "Up to 16 value names to include.", """["endpoint"]""");
     public static readonly NamedField Values = new("values", "The values.");

@@ -21,6 +21,8 @@ internal static class MemberCommands
 
     private static readonly Field<string> KeyText = Field.PublicKey.As(FieldTypes.Text);
     private static readonly Field<string> SomeExternalId = Field.ExternalId.As(new TextType(id => id.Length > 0, "must not be empty: omit it to select all"));
+    private static readonly Field<string> SomeAddress = Field.IpAddress.As(new TextType(IsAddress, "must be an IP address such as 100.64.0.1"));
+    private static readonly Field<NodeId> SomeNode = Field.Target.As(FieldTypes.Node);
     private static readonly Field<MemberCursor> AfterMember = Field.After.As(
         new PositionType<MemberCursor>(revision => new(NodeId.Nobody, revision), uint.MaxValue, id => new(new((uint)id))));
 
@@ -48,6 +50,13 @@ internal static class MemberCommands
             IsSuspended = a.IfTrue(Field.Suspended, m => m.IsSuspended),
             IsNodeSuspended = a.IfTrue(Field.NodeSuspended, m => m.IsNodeSuspended),
             AwaitsApproval = a.IfTrue(Field.AwaitsApproval, m => m.AwaitsApproval),
+            AwaitsSteps = a.IfTrue(Field.AwaitsSteps, m => m.AwaitsSteps),
+            Name = a.Maybe(Field.MemberName, m => m.Name),
+            IpAddress = a.Maybe(Field.IpAddress, m => m.IpAddress),
+            LastSeen = a.MaybeTime(Field.LastSeen, m => m.LastSeen),
+            ClaimedName = a.Maybe(Field.ClaimedName, m => m.ClaimedName),
+            AdmittedBy = a.Group(Field.KeyId, m => m.AdmittedBy, k => new AdmittingKey(k.Take(Field.KeyId, x => x.KeyId), k.Take(Field.Label, x => x.Label))),
+            EarlierRemoval = a.Group(Field.EarlierRemoval, m => m.EarlierRemoval, r => r.Object(Field.EarlierRemoval, JoinCommands.Removal, x => x)),
         };
     });
 
@@ -196,27 +205,37 @@ internal static class MemberCommands
         var (key, externalId) = (f.Criterion(KeyText, s => s?.PublicKey?.ToString()), f.Criterion(SomeExternalId, s => s?.ExternalId));
         var isExact = f.Maybe(Field.Exact, s => s?.ExternalId is null ? null : s.Exact) ?? true;
         var isOverdue = f.IfTrue(Field.LeaseOverdue, s => s is { LeaseOverdue: true });
-        if (!details && !isOverdue && key is null && externalId is null) return null;
+        var selection = NodeSelection.All with
+        {
+            Node = f.Maybe(SomeNode, s => s?.Node),
+            Name = f.Criterion(Field.MemberName, s => s?.Name),
+            IpAddress = f.Criterion(SomeAddress, s => s?.IpAddress),
+            NotSeenSince = f.MaybeTime(Field.NotSeenSince, s => s?.NotSeenSinceMs is { } since ? Math.Max(0, since) : null),
+        };
+        if (!details && !isOverdue && key is null && externalId is null && selection == NodeSelection.All) return null;
 
         // A key that cannot be parsed becomes a key that no node can have.
         _ = PublicKey.TryParse(key, out var read);
-        return NodeSelection.All with { PublicKey = key is null ? null : read, ExternalId = externalId, Exact = isExact, LeaseOverdue = isOverdue };
+        return selection with { PublicKey = key is null ? null : read, ExternalId = externalId, Exact = isExact, LeaseOverdue = isOverdue };
     }
+
+    private static bool IsAddress(string text) => AddressPlan.ParseAddress(text) is not null;
 
     // A caller that selects one member and receives all of them would take each of them for a match.
     private static Found<Page<MemberAnswer, MemberCursor>> FindNodes(ListNodes q, Viewer state)
     {
-        if (q is { Id.IsBackbone: true, Selection: { } selection }) return Whole(state.ListAllNodes(selection, q.Limit ?? NodesMax, q.After), q.Limit);
-        NamedField? selector = q.Selection switch
+        if (q.Selection is not { } selection) return Whole(state.ListNodes(q.Id, q.Limit ?? NodesMax, q.After), q.Limit);
+        NamedField? selector = selection switch
         {
+            _ when q.Id.IsBackbone => null,
             { PublicKey: not null } => Field.PublicKey,
             { ExternalId: not null } => Field.ExternalId,
             { LeaseOverdue: true } => Field.LeaseOverdue,
             _ => null,
         };
-        return selector is null
-            ? Whole(state.ListNodes(q.Id, q.Limit ?? NodesMax, q.After), q.Limit)
-            : ErrorAnswer.From(RequestFault.Argument(selector.Name) with { Problem = "selects nodes only in the backbone: set network_id to 0" });
+        if (selector is not null)
+            return ErrorAnswer.From(RequestFault.Argument(selector.Name) with { Problem = "selects nodes only in the backbone: set network_id to 0" });
+        return Whole(state.ListAllNodes(selection with { Network = q.Id }, q.Limit ?? NodesMax, q.After), q.Limit);
     }
 
     private static Found<FoundTags> FindTags(GetMemberTags q, Viewer state)

@@ -68,7 +68,7 @@ internal static class NodeCommands
         answer: a => new(a.Take(Field.NodeId, x => x.Mutation.Node), a.NewExpiry()));
 
     public static readonly Change<NodeId, RenewNode, NodeExpiry> RenewNode = new(
-        "renew_node", "Renews an ephemeral node's lease.", Credential.Any, CommandOrder.Pipelined,
+        "renew_node", "Records that a node was seen, and renews its lease.", Credential.Any, CommandOrder.Pipelined,
         request: f => new RenewNode(f.Node(node => node)),
         answer: a => new(a.Take(Field.NodeId, x => x.Mutation.Node), a.NewExpiry()));
 
@@ -110,6 +110,7 @@ internal static class NodeCommands
             ExpiresAt = expiresAt,
             Lifetime = Lifetime(lifetime),
             RenewedAt = a.MaybeTime(Field.RenewedAt, n => n.RenewedAt),
+            LastSeen = a.MaybeTime(Field.LastSeen, n => n.LastSeen),
             LifetimeSetBy = a.Maybe(Field.LifetimeSetBy, n => n.LifetimeSetBy),
             IsSuspended = a.IfTrue(Field.Suspended, n => n.IsSuspended),
         };

@@ -123,11 +123,8 @@ internal sealed record PeerRendering(Func<Peer, byte[]> Render, string Version)
     /// <summary>Returns the stream's own node in the same way; null when the streams do not include it.</summary>
     public Func<Peer, byte[]>? RenderSelf { get; init; }
 
-    /// <summary>Returns a node's IP address in one of its networks; null for none.</summary>
-    public Func<Peer, NetworkId, string?> AddressOf { get; init; } = static (_, _) => null;
-
-    /// <summary>The range of those addresses in CIDR notation; null for none.</summary>
-    public string? AddressRange { get; init; }
+    /// <inheritdoc cref="PeerSelection.HostPlan"/>
+    public AddressPlan? HostPlan { get; init; }
 }
 
 /// <summary>A page of a stream of peers, and whether the replica sends another one without a request.</summary>

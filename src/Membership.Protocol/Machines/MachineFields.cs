@@ -10,6 +10,7 @@ internal static class MachineFields
     public const string EnrolmentPublicKey = "publicKey";
     public const string EnrolmentJoinKey = "joinKey";
     public const string EnrolmentProof = "proof";
+    public const string EnrolmentHostName = "hostName";
 
     // An enrolment response, which also has Node, Network and Address.
     public const string KeyNotApplied = "key_not_applied";
@@ -29,11 +30,18 @@ internal static class MachineFields
     public const string Role = "role";
     public const string Tags = "tags";
     public const string Address = "address";
+    public const string MemberName = "member_name";
 
-    // The further fields of such an item in the machine's own record.
+    // The further field of the machine's own record.
+    public const string HostName = "host_name";
+
+    // The further fields of an item of Networks in the machine's own record.
     public const string Name = "name";
     public const string AddressRange = "address_range";
     public const string ExpiresAt = "expires_at";
     public const string Suspended = "suspended";
     public const string AwaitsApproval = "awaits_approval";
+
+    // Its items have Node and Address.
+    public const string AddressConflicts = "address_conflicts";
 }

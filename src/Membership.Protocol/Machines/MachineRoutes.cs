@@ -7,6 +7,7 @@ internal static class MachineRoutes
     public const string Peers = "peers";
     public const string Renewal = "me/renewal";
     public const string Key = "me/key";
+    public const string HostName = "me/host-name";
     public const string Logout = "me/logout";
     public const string Value = $"me/values/{{**{NameParameter}}}";
 

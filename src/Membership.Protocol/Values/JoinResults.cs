@@ -57,6 +57,9 @@ public sealed record JoinKeyInfo(
     /// <summary>The TTL of the lease that each enrolled node gets; null for permanent nodes.</summary>
     public TimeSpan? NodeLifetime { get; init; }
 
+    /// <summary>For admins: the external id of the nodes that the key registers; null for none.</summary>
+    public string? ExternalId { get; init; }
+
     /// <summary>True during the last week of an enrolling key that lasts a month or more and has been used. Replace it before machines are rejected.</summary>
     public bool ExpiresSoon { get; init; }
 

@@ -73,15 +73,35 @@ public sealed record OwnershipTransfer(NetworkId Network, NodeId OldOwner, NodeI
 public sealed record MemberInfo(NodeAddress Address, Role Role, ImmutableArray<string> Tags, bool TaskExec, DateTimeOffset JoinedAt)
 {
     private readonly Uncompared<DateTimeOffset?> _renewedAt;
+    private readonly Uncompared<DateTimeOffset?> _lastSeen;
 
     /// <summary>The member's node id. JSON omits it, because it is part of <see cref="Address"/>.</summary>
     [JsonIgnore]
     public NodeId Node => Address.Node;
 
-    /// <summary>The node's current key; null when the list does not contain keys.</summary>
+    /// <summary>The member's name, which is a DNS label; null for none, and unless the caller is the member, its peer or a manager.</summary>
+    public string? Name { get; init; }
+
+    /// <summary>The IP address that the machine routes have given the member; null for none, and unless the caller may read its value.</summary>
+    public string? IpAddress { get; init; }
+
+    /// <summary>Whether the member has access, and if not, why. JSON omits it, because it follows from other properties.</summary>
+    [JsonIgnore]
+    public MemberStatus Status => this switch
+    {
+        { AwaitsApproval: true, IsNodeSuspended: false } => MemberStatus.Waiting,
+        { IsSuspended: true } => MemberStatus.Suspended,
+        { AwaitsSteps: true } => MemberStatus.Enrolling,
+        _ => MemberStatus.Active,
+    };
+
+    /// <summary>The node's <see cref="NodeInfo.LastSeen"/>; null unless the caller may see the node. Equality ignores it.</summary>
+    public DateTimeOffset? LastSeen { get => _lastSeen.Value; init => _lastSeen = new(value); }
+
+    /// <summary>The node's current key, in a selection of nodes, and for managers while the member waits for approval. Otherwise null.</summary>
     public PublicKey? PublicKey { get; init; }
 
-    /// <summary>The node's external id, empty for none; null when the list does not contain external ids.</summary>
+    /// <summary>The node's external id, for admins and the node itself. For none, it is empty in a selection of nodes, and otherwise null.</summary>
     public string? ExternalId { get; init; }
 
     /// <summary>The time at which the membership or its node expires, to the second; null when neither has an expiry.</summary>
@@ -108,8 +128,20 @@ public sealed record MemberInfo(NodeAddress Address, Role Role, ImmutableArray<s
     /// <summary>True when the node is suspended in all its networks.</summary>
     public bool IsNodeSuspended { get; init; }
 
-    /// <summary>True when the member waits for the approval that its join key requires. It is suspended until a manager resumes it.</summary>
+    /// <summary>True when the member waits for the approval that its join key requires. It is suspended until a manager approves it.</summary>
     public bool AwaitsApproval { get; init; }
+
+    /// <summary>True while the member has no peers, because a host has yet to run its <c>AddEnrolmentSteps</c>.</summary>
+    public bool AwaitsSteps { get; init; }
+
+    /// <summary>For managers, while the member waits for approval: the host name that its machine claims. Nothing verifies it.</summary>
+    public string? ClaimedName { get; init; }
+
+    /// <summary>For managers, while the member waits for approval or for its enrolment steps: the join key that has admitted it.</summary>
+    public AdmittingKey? AdmittedBy { get; init; }
+
+    /// <summary>For managers, while the member waits for approval: the removal of its key pair from this network, such as a kick.</summary>
+    public RemovalInfo? EarlierRemoval { get; init; }
 
     /// <inheritdoc/>
     public bool Equals(MemberInfo? other) => RecordContent<MemberInfo>.Equal(this, other);
@@ -119,6 +151,22 @@ public sealed record MemberInfo(NodeAddress Address, Role Role, ImmutableArray<s
 
     /// <inheritdoc/>
     public override string ToString() => RecordContent<MemberInfo>.Print(this);
+}
+
+/// <summary>Whether a member has access, and if not, why.</summary>
+public enum MemberStatus
+{
+    /// <summary>It has its peers and the permissions of its role.</summary>
+    Active,
+
+    /// <summary>It waits for the approval that its join key requires.</summary>
+    Waiting,
+
+    /// <summary>It has no peers until a host has run its enrolment steps. If this lasts, the host's log says which step is rejected.</summary>
+    Enrolling,
+
+    /// <summary>It or its node is suspended.</summary>
+    Suspended,
 }
 
 /// <summary>The expiry of a membership.</summary>

@@ -33,7 +33,7 @@ public sealed record NewJoinKey
     public bool Enrols { get; set; }
 
     /// <summary>
-    /// True when each machine that the key admits waits without access until a manager approves it with <c>SetMemberSuspendedAsync(false)</c>, or declines
+    /// True when each machine that the key admits waits without access until a manager approves it with <c>ApproveMemberAsync</c>, or declines
     /// it with a kick. It needs <see cref="Enrols"/>.
     /// </summary>
     public bool RequiresApproval { get; set; }
@@ -43,6 +43,12 @@ public sealed record NewJoinKey
     /// both <see cref="Uses"/> and <see cref="Expiry"/>, because a machine whose lease lapses can return only with a valid key.
     /// </summary>
     public TimeSpan? NodeLifetime { get; set; }
+
+    /// <summary>
+    /// The external id of the person to whom the key's machines belong; null for none. Each node that the key registers gets it, with any role that is
+    /// pre-assigned to it. An existing node keeps its own. It needs <see cref="Enrols"/>.
+    /// </summary>
+    public string? ExternalId { get; set; }
 
     /// <summary>Lets the configuration binding generator, which ignores type converters, read <see cref="Expiry"/>.</summary>
     [ConfigurationKeyName(nameof(Expiry))]

@@ -40,6 +40,7 @@ public sealed record NodeInfo(
     string? ExternalId)
 {
     private readonly Uncompared<DateTimeOffset?> _renewedAt;
+    private readonly Uncompared<DateTimeOffset?> _lastSeen;
 
     /// <summary>For admins: the former keys that the registry keeps, the newest first. Empty for other callers.</summary>
     public ImmutableArray<PublicKey> FormerKeys { get; init; } = [];
@@ -53,6 +54,9 @@ public sealed record NodeInfo(
     /// <summary>When an ephemeral node last renewed its lease, to the second; null for other nodes, and until the first renewal.</summary>
     /// <remarks>Equality ignores it.</remarks>
     public DateTimeOffset? RenewedAt { get => _renewedAt.Value; init => _renewedAt = new(value); }
+
+    /// <summary>When the node last renewed, with or without a lease, to the second; null until it first does. Equality ignores it.</summary>
+    public DateTimeOffset? LastSeen { get => _lastSeen.Value; init => _lastSeen = new(value); }
 
     /// <summary>For admins: who has set or removed the lifetime; null if that is unknown or nobody has.</summary>
     public Setter? LifetimeSetBy { get; init; }

@@ -116,6 +116,7 @@ internal sealed class ClusterHandler(MembershipReplica replica, TimeProvider tim
         ExpiryHoldMs = (long?)report.ExpiryHold?.TotalMilliseconds,
         BrokenInvariants = report.BrokenInvariants,
         FileProblem = report.FileProblem,
+        AddressAdvice = report.Machines?.Advice,
         CertificateUntil = report.CertificateUntil?.ToUnixTimeMilliseconds(),
         Renewal = report.Renewal,
         Health = report.Health,

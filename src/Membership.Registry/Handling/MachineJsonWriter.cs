@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.Text.Json;
-using Membership.Protocol.Commands;
 using Membership.Protocol.Machines;
 using Membership.Queries;
+using Membership.State;
 
 namespace Membership.Registry.Handling;
 
@@ -10,13 +10,18 @@ namespace Membership.Registry.Handling;
 /// <remarks>Source: reference/machine-protocol.md.</remarks>
 internal static class MachineJsonWriter
 {
-    public static byte[] Write(OwnRecord own, PeerRendering rendering) => WriteNode(own.Self.Node, json =>
+    // A machine in many networks of 2.0 can have a conflict with almost every peer.
+    private const int ConflictsMax = 4;
+
+    public static byte[] Write(OwnRecord own) => WriteNode(own.Self.Node, json =>
     {
+        var colliding = own.Colliding.ToLookup(static peer => peer.Network);
+        if (own.HostName is { } hostName) json.WriteString(MachineFields.HostName, hostName);
         json.WriteStartArray(MachineFields.Networks);
         foreach (var network in own.Networks)
         {
-            StartMembership(json, network.Membership, rendering.AddressOf(own.Self, network.Membership.Network));
-            if (rendering.AddressRange is { } range) json.WriteString(MachineFields.AddressRange, range);
+            StartMembership(json, network.Membership);
+            if (network.Membership.Plan is { } plan) WriteRange(json, plan, colliding[network.Membership.Network]);
             json.WriteString(MachineFields.Name, network.Name);
             if (network.ExpiresAtS is { } seconds) json.WriteNumber(MachineFields.ExpiresAt, seconds);
             if (network.IsSuspended) json.WriteBoolean(MachineFields.Suspended, true);
@@ -28,17 +33,15 @@ internal static class MachineJsonWriter
         json.WriteEndArray();
     });
 
-    /// <param name="peer">The peer.</param>
-    /// <param name="addressOf">Returns its address in a network.</param>
-    /// <param name="hidden">The name of a member value to omit.</param>
-    public static byte[] Write(Peer peer, Func<Peer, NetworkId, string?> addressOf, string hidden) => WriteNode(peer.Node, json =>
+    public static byte[] Write(Peer peer) => WriteNode(peer.Node, json =>
     {
         json.WriteString(MachineFields.PublicKey, peer.PublicKey.ToString());
         json.WriteStartArray(MachineFields.Networks);
         foreach (var membership in peer.Networks)
         {
-            StartMembership(json, membership, addressOf(peer, membership.Network));
-            WriteValues(json, peer.Values.Where(value => value.Scope.Network == membership.Network && value.Name != hidden), isTruncated: false);
+            StartMembership(json, membership);
+            var values = peer.Values.Where(value => value.Scope.Network == membership.Network && value.Name != membership.Plan?.ValueName);
+            WriteValues(json, values, isTruncated: false);
             json.WriteEndObject();
         }
 
@@ -58,7 +61,7 @@ internal static class MachineJsonWriter
         return buffer.WrittenSpan.ToArray();
     }
 
-    private static void StartMembership(Utf8JsonWriter json, SharedNetwork membership, string? address)
+    private static void StartMembership(Utf8JsonWriter json, SharedNetwork membership)
     {
         json.WriteStartObject();
         json.WriteNumber(MachineFields.Network, membership.Network.Value);
@@ -66,7 +69,24 @@ internal static class MachineJsonWriter
         json.WriteStartArray(MachineFields.Tags);
         foreach (var tag in membership.Tags) json.WriteStringValue(tag);
         json.WriteEndArray();
-        if (address is not null) json.WriteString(MachineFields.Address, address);
+        if (membership is { Plan: { } plan, Number: { } number }) json.WriteString(MachineFields.Address, plan.AddressOf(number));
+        if (membership.Name is { } name) json.WriteString(MachineFields.MemberName, name);
+    }
+
+    private static void WriteRange(Utf8JsonWriter json, AddressPlan plan, IEnumerable<NumberKey> colliding)
+    {
+        json.WriteString(MachineFields.AddressRange, $"{plan.Range}");
+        if (!colliding.Any()) return;
+        json.WriteStartArray(MachineFields.AddressConflicts);
+        foreach (var peer in colliding.Take(ConflictsMax))
+        {
+            json.WriteStartObject();
+            json.WriteNumber(MachineFields.Node, peer.Node.Value);
+            json.WriteString(MachineFields.Address, plan.AddressOf(peer.Number));
+            json.WriteEndObject();
+        }
+
+        json.WriteEndArray();
     }
 
     private static void WriteValues(Utf8JsonWriter json, IEnumerable<StoredValue> values, bool isTruncated)

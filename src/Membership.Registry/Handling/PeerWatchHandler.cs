@@ -176,7 +176,7 @@ internal sealed class PeerWatchHandler(
         };
     }
 
-    private SentRecord StartRecord(PeerRendering rendering) => new(rendering, rendering.RenderSelf is { } render ? self => TryRender(self, render) : null);
+    private SentRecord StartRecord(PeerRendering rendering) => new(rendering.RenderSelf is { } render ? self => TryRender(self, render) : null);
 
     private byte[] TextOf(SharedPeer item, PeerRendering rendering) => item.Text ??= TryRender(item.Peer, rendering.Render);
 

@@ -6,6 +6,7 @@ using Membership.Registry.Authentication;
 using Membership.Registry.Telemetry;
 using Membership.Replication;
 using Membership.Replication.Telemetry;
+using Membership.State;
 using Microsoft.Extensions.Logging;
 
 namespace Membership.Registry.Handling;
@@ -61,8 +62,12 @@ internal sealed class RejectedInputs(MembershipReplica replica, AdminTokens toke
         (Code.RangeFull, AllocateValue range) => $"{Quote(range.Name)} from {range.First} to {range.Last}",
         (Code.ValueInvalid, AllocateValue allocation) => DescribeHeld(allocation, caller),
         (_, AllocateValue allocation) => DescribeValue(code, allocation.Scope, allocation.Name, caller),
+        (Code.ValueInvalid or Code.ValueTaken, SetValue set) when DescribeAddress(set, caller) is { } address => address,
         (Code.ValueTaken, SetValue set) => DescribeTaken(set, caller),
         (_, SetValue set) => DescribeValue(code, set.Scope, set.Name, caller),
+        (Code.RangeFull, SetAddressRange) => "the members of some network don't all fit into the new range, so nothing has changed",
+        (Code.ValueNameInUse, SetAddressRange) => "members have addresses in another value, which can no longer change",
+        (Code.Suspended, ApproveMember) => "an approval never lifts a suspension",
         (Code.ValueNameInvalid, RemoveValue remove) => $"got {Quote(remove.Name)}",
         (Code.ValueNameInvalid, DeclareValue declare) => $"got {Quote(declare.Declaration.Name)}",
         (Code.ValueNameInUse or Code.ValueTooLarge, DeclareValue declare) => $"value {Quote(declare.Declaration.Name)}",
@@ -91,6 +96,21 @@ internal sealed class RejectedInputs(MembershipReplica replica, AdminTokens toke
         });
         return holder.IsNobody ? $"value {Quote(set.Name)}" : $"value {Quote(set.Name)}, which node {holder} has with this content";
     }
+
+    // Returns null for any other value than the stored range's.
+    private string? DescribeAddress(SetValue set, Actor? caller) => replica.Read((set, caller), static (state, of) =>
+    {
+        if (state.Tables.Machines.Plan is not { } plan || plan.ValueName != of.set.Name) return null;
+        if (of.set.Scope is not { Network: { } network, Node: { } node }) return null;
+        if (plan.Read(of.set.Content) is not { } number)
+            return $"{Quote(plan.ValueName)} must be an address from {plan.AddressOf(1)} to {plan.AddressOf(plan.Last)}, or a number from 1 to {plan.Last}";
+
+        var subject = $"value {Quote(plan.ValueName)}";
+        var viewer = new Viewer(state, of.caller);
+        if (Addresses.FindCollision(state.Tables, network, node, number) is not { } holder) return subject;
+        var isShown = viewer.GetNode(holder.Node).IsOk && viewer.GetValue(Scope.Of(holder.Network, holder.Node), plan.ValueName).IsOk;
+        return isShown ? $"{subject}: node {holder.Node} has {plan.AddressOf(number)} in network {holder.Network}, so a machine would see it twice" : subject;
+    });
 
     private string? DescribeScopes(Scope scope, string name)
     {

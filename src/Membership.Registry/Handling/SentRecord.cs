@@ -1,13 +1,11 @@
 using System.IO.Hashing;
-using Membership.Protocol.Commands;
 using Membership.Queries;
 
 namespace Membership.Registry.Handling;
 
 /// <summary>Remembers, as hashes, what one stream of a host has told its machine about itself. Not thread-safe.</summary>
-/// <param name="rendering">The host's JSON.</param>
 /// <param name="renderSelf">Runs the host's function for the node itself. An empty array means no result.</param>
-internal sealed class SentRecord(PeerRendering rendering, Func<Peer, byte[]>? renderSelf)
+internal sealed class SentRecord(Func<Peer, byte[]>? renderSelf)
 {
     private ulong? _stamp;
     private ulong? _machine;
@@ -22,7 +20,7 @@ internal sealed class SentRecord(PeerRendering rendering, Func<Peer, byte[]>? re
         if (stamp == _stamp) return page;
         _stamp = stamp;
 
-        var machine = MachineJsonWriter.Write(own, rendering);
+        var machine = MachineJsonWriter.Write(own);
         var self = renderSelf?.Invoke(own.Self) ?? [];
         var (isMachineNew, isSelfNew) = (Replace(ref _machine, machine), Replace(ref _self, self));
         if (!isMachineNew && !isSelfNew) return page;

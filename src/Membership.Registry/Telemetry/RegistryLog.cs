@@ -81,13 +81,12 @@ internal static partial class RegistryLog
     [LoggerMessage(313, LogLevel.Warning, "The replica is overloaded, and rejects some {Requests}.")]
     public static partial void SheddingLoad(this ILogger logger, string requests);
 
-    /// <summary>An admin has set a machine's number by hand.</summary>
-    [OperatorAction("Set the value to a number in the range, or remove it so that the machine gets a new one.")]
-    [LoggerMessage(314, LogLevel.Warning,
-        "Node {Node} has no IP address in network {Network}: its value {Name} must be a number from 1 to {Last} without leading zeros.")]
-    public static partial void AddressInvalid(this ILogger logger, NodeId node, NetworkId network, string name, uint last);
+    /// <summary>A machine has enrolled, but the range is full in its networks, or its number is unusable.</summary>
+    [OperatorAction("Remove machines, or [choose a larger range](machines.md#changing-the-range). The machine keeps asking for an address.")]
+    [LoggerMessage(314, LogLevel.Warning, "Node {Node} has no IP address of the range {Range} in network {Network}.")]
+    public static partial void AddressInvalid(this ILogger logger, NodeId node, NetworkId network, IPNetwork range);
 
-    /// <summary>A machine has received an IP address. The audit trail does not record which one.</summary>
+    /// <summary>A machine has received an IP address when it enrolled or renewed. The audit trail does not record which one.</summary>
     [LoggerMessage(315, LogLevel.Information, "Allocated {Address} to node {Node} in network {Network}.")]
     public static partial void AddressAllocated(this ILogger logger, string address, NodeId node, NetworkId network);
 
@@ -103,4 +102,14 @@ internal static partial class RegistryLog
         "Rejected a machine's request over plain HTTP from {Address}. Behind a proxy that terminates TLS, the host must honour X-Forwarded-Proto. "
         + "On a trusted network, set Registry:InsecurePlaintext.")]
     public static partial void PlaintextRejected(this ILogger logger, IPAddress address);
+
+    /// <summary>Every address of the range is in use, so a machine got one that is free only in its own networks.</summary>
+    [OperatorAction("[Choose a larger range](machines.md#changing-the-range) before a machine joins both networks, because it would get only one of the peers.")]
+    [LoggerMessage(318, LogLevel.Warning, "The range {Range} is full, so node {Node} in network {Network} shares {Address} with a machine of another network.")]
+    public static partial void AddressShared(this ILogger logger, string address, NodeId node, NetworkId network, IPNetwork range);
+
+    /// <summary>The host's <c>AddEnrolmentSteps</c> threw an exception, or one of its steps was rejected, after a machine was approved.</summary>
+    [OperatorAction("Correct the step or its cause, or kick the member. The host retries every 30 seconds.")]
+    [LoggerMessage(319, LogLevel.Warning, "The enrolment steps of node {Node} in network {Network} failed. It has no address and no peers until they succeed.")]
+    public static partial void EnrolmentStepsFailed(this ILogger logger, NodeId node, NetworkId network, Exception failure);
 }

@@ -57,6 +57,7 @@ internal sealed class OwnStatus(CommonParts common, IRoleParts role)
         var accepted = common.IsStateSound ? credentials?.Describe(new(files.Store)) : null;
         var first = context.Certificates.First;
         var (ofCertificates, ofTokens) = (context.Certificates.Problem, credentials?.FileProblem);
+        var machines = common.IsStateSound && context.MachineHost.Describe is { } describe ? files.Store.Read(describe, static (now, of) => of(now)) : null;
         var isLeader = raft.Cluster.IsLeading;
         return new()
         {
@@ -110,6 +111,10 @@ internal sealed class OwnStatus(CommonParts common, IRoleParts role)
             HasUnusableCertificate = ofCertificates is not null,
             HasUnusableTokens = ofTokens is not null,
             FileProblem = ofTokens ?? ofCertificates,
+            AddressRange = machines?.Range,
+            AddressValue = machines?.ValueName,
+            HasEnrolmentSteps = machines?.HasSteps ?? false,
+            AddressAdvice = machines?.Advice,
             CertificateUntil = first?.Certificate.Validity.Until.ToUnixTimeMilliseconds(),
             Renewal = first is { Renewal: not Renewal.None } due ? due.Renewal.ToString().ToLowerInvariant() : null,
         };

@@ -19,6 +19,8 @@ internal sealed record ReplicaContext(
     /// <summary>Measures the used part of the connections or streams of clients. Returns null while the replica has no endpoint for clients.</summary>
     public required Func<int?> ConnectionsPercent { get; init; }
 
+    public MachineHost MachineHost { get; init; } = new();
+
     /// <summary>The logger of the replica.</summary>
     public ILogger Logger { get; } = Loggers.CreateLogger(typeof(MembershipReplicaOptions).Namespace + ".MembershipReplica");
 }

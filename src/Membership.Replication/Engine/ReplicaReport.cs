@@ -111,6 +111,9 @@ public sealed record ReplicaReport
     /// <inheritdoc cref="PeerStatus.FileProblem"/>
     internal string? FileProblem { get; init; }
 
+    /// <summary>The options of the host's machine routes; null without them, or when not reported.</summary>
+    internal MachineReport? Machines { get; init; }
+
     /// <summary>The expiry of the TLS certificate that must be renewed first; null when the replica uses no TLS or does not report the expiry.</summary>
     public DateTimeOffset? CertificateUntil { get; init; }
 
@@ -210,6 +213,7 @@ internal sealed class ClusterReport(ReplicaDirectory directory, PeerSet peers, F
             ExpiryHold = answered.ExpiryHoldMs > 0 ? TimeSpan.FromMilliseconds(answered.ExpiryHoldMs) : null,
             BrokenInvariants = answered.BrokenInvariants,
             FileProblem = answered.FileProblem,
+            Machines = answered is { AddressRange: { } range, AddressValue: { } name } ? new(range, name, answered.HasEnrolmentSteps, answered.AddressAdvice) : null,
             CertificateUntil = answered.CertificateUntil is { } until ? DateTimeOffset.FromUnixTimeMilliseconds(until) : null,
             Renewal = answered.Renewal,
         };

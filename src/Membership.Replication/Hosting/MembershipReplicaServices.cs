@@ -25,10 +25,14 @@ public static class MembershipReplicaServices
         ArgumentNullException.ThrowIfNull(configure);
         services.AddOptions<MembershipReplicaOptions>().Configure(configure).ValidateOnStart();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<MembershipReplicaOptions>, ReplicaOptionsValidator>());
+        services.TryAddSingleton(_ => new MachineHost());
         services.TryAddSingleton(provider => new MembershipReplica(
             provider.GetRequiredService<IOptions<MembershipReplicaOptions>>().Value,
             provider.GetService<ILoggerFactory>(),
-            provider.GetService<TimeProvider>()));
+            provider.GetService<TimeProvider>())
+        {
+            MachineHost = provider.GetRequiredService<MachineHost>(),
+        });
         if (services.Any(service => service.ImplementationType == typeof(MembershipReplicaService))) return services;
         services.AddOptions<MembershipReplicaOptions>().PostConfigure<IServiceProvider>((options, provider) =>
         {

@@ -35,6 +35,7 @@ internal static class ReplicaProgram
             // Validates the options before anything starts, so that wrong settings are distinguished from problems of the machine.
             _ = host.Services.GetRequiredService<IOptions<RegistryOptions>>().Value;
             var options = host.Services.GetRequiredService<IOptions<MembershipReplicaOptions>>().Value;
+            plan.Commands?.Machines?.Announce(host.Services);
             var log = host.Services.GetRequiredService<ILoggerFactory>().CreateLogger(LogCategory);
             if (TrialSettings.FindWarning(given) is { } warning) log.LogWarning("{Problem}", warning);
             host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted.Register(() => Announce(options, plan, log));

@@ -1,10 +1,10 @@
 using System.Net;
-using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Membership.Client;
 using Membership.Replication;
 using Membership.Server.Settings;
 using Membership.Web;
+using Membership.Web.Machines;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Configuration;
@@ -14,11 +14,13 @@ namespace Membership.Server.Web;
 
 /// <summary>The routes for machines, which share the ports of the HTTP API.</summary>
 /// <param name="Hosts">The names by which machines reach the server.</param>
-/// <param name="Addresses">The range of the machines' addresses; null for none.</param>
+/// <param name="Addresses">The range of a new registry's addresses; null for none.</param>
 internal sealed record MachinePlan(IReadOnlyList<string> Hosts, IPNetwork? Addresses)
 {
     private const string HostsSetting = "machines";
     private const string AddressesSetting = "machine-addresses";
+
+    private MachineRouteOptions Options => new() { AddressRange = Addresses };
 
     /// <summary>Creates the plan from the settings, or returns null when the server has no routes for machines.</summary>
     /// <exception cref="FormatException">A setting is wrong; the message names it.</exception>
@@ -33,6 +35,9 @@ internal sealed record MachinePlan(IReadOnlyList<string> Hosts, IPNetwork? Addre
     /// <summary>Returns the names that a certificate does not cover, without their ports. An agent that uses one fails its TLS handshake.</summary>
     public IEnumerable<string> FindUncovered(X509Certificate2 certificate) =>
         Hosts.Select(host => new Uri($"http://{host}").IdnHost).Distinct().Where(name => !certificate.MatchesHostname(name));
+
+    /// <summary>Reports the range from the replica's start on. The routes are mapped later, and the other hosts must not agree without this one.</summary>
+    public void Announce(IServiceProvider program) => program.GetRequiredService<MachineHost>().Describe = new HostOptions(Options).Describe;
 
     /// <summary>Adds node signatures to the services of the web server.</summary>
     /// <param name="web">The services of the web server.</param>
@@ -57,7 +62,7 @@ internal sealed record MachinePlan(IReadOnlyList<string> Hosts, IPNetwork? Addre
     {
         web.UseAuthentication();
         web.UseAuthorization();
-        web.MapMembershipMachines(new() { AddressRange = Addresses });
+        web.MapMembershipMachines(Options);
     }
 
     // Accepts only the spelling that a client sends, because no other could match a request.
@@ -70,18 +75,6 @@ internal sealed record MachinePlan(IReadOnlyList<string> Hosts, IPNetwork? Addre
             : throw new FormatException($"{HostsSetting}: '{text}' is not a host name with an optional port, such as vpn.example.com or [2001:db8::1]:8443");
     }
 
-    private static IPNetwork? ReadRange(string text)
-    {
-        if (text.Equals("none", StringComparison.OrdinalIgnoreCase)) return null;
-        if (!IPNetwork.TryParse(text, out var range))
-            throw new FormatException($"{AddressesSetting}: '{text}' is neither a range, such as 10.8.0.0/16, nor none");
-
-        // The parser reads 10.8/16 as 10.0.0.8/16, and drops the bits after the prefix.
-        var isIPv4 = range.BaseAddress.AddressFamily is AddressFamily.InterNetwork;
-        var isExact = isIPv4 ? text == $"{range}" : range.BaseAddress.Equals(IPAddress.Parse(text.Split('/')[0]));
-        if (!isExact) throw new FormatException($"{AddressesSetting}: '{text}' does not begin with the first address of its range, such as {range}");
-        return range.PrefixLength <= (isIPv4 ? 30 : 126)
-            ? range
-            : throw new FormatException($"{AddressesSetting}: '{text}' is too small, because its first and its last address stay unused");
-    }
+    private static IPNetwork? ReadRange(string text) =>
+        AddressRanges.TryParse(text, out var range, out var problem) ? range : throw new FormatException($"{AddressesSetting}: '{text}' {problem}");
 }

@@ -37,7 +37,7 @@ internal sealed class PeerRoute
         var read = Compose(caller.Node, context.GetRouteValue(MachineRoutes.NetworkParameter) as string);
         read.Request?.Caller = caller;
         if (_values is null && read.Request?.Command is WatchPeers watch)
-            read.Request.Command = watch with { Selection = watch.Selection with { Names = [PeerSelection.AllValues] } };
+            read.Request.Command = watch with { Selection = watch.Selection with { Names = [PeerSelection.AllValues], HostPlan = Rendering.HostPlan } };
         return read;
     }
 

@@ -25,7 +25,10 @@ internal static class EnrolmentBody
             if (Find(fields, MachineFields.EnrolmentJoinKey) is not { } joinKey || JoinKeyText.Parse(joinKey) is null)
                 return Refuse(MachineFields.EnrolmentJoinKey, "is not a whole join key, which begins with mjk_");
             if (Find(fields, MachineFields.EnrolmentProof) is not { } proof) return Refuse(MachineFields.EnrolmentProof, "must be a string");
-            return (new(key, joinKey, proof), null);
+            var hostName = Find(fields, MachineFields.EnrolmentHostName);
+            if (hostName is not null && ClaimHostName.CheckHostName(hostName) is not null)
+                return Refuse(MachineFields.EnrolmentHostName, "must have 1 to 256 bytes, and no control character");
+            return (new(key, joinKey, proof) { HostName = hostName }, null);
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {

@@ -9,10 +9,12 @@ using Membership.Registry.Handling;
 using Membership.Registry.Telemetry;
 using Membership.Replication;
 using Membership.Replication.Telemetry;
+using Membership.State;
 using Membership.Web.Http;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace Membership.Web.Machines;
@@ -21,53 +23,75 @@ namespace Membership.Web.Machines;
 /// <remarks>Thread-safe.</remarks>
 internal sealed class MachineEndpoint
 {
-    // A node that owns thousands of networks may lack an address in all of them. One renewal allocates only a few, and later renewals do the rest.
-    private const int AllocationsPerRenewalMax = 8;
+    // A node may lack an address in thousands of networks. Its client renews again at once for the rest.
+    private const int AllocationsPerRenewalMax = 256;
 
-    private readonly Lazy<RegistryHandlers> _handlers;
+    private readonly Lazy<MembershipReplica> _replica;
     private readonly ILogger _logger;
-    private readonly AddressPlan? _addresses;
+    private readonly HostOptions _host;
+    private readonly SettingsWriter _settings;
+    private readonly EnrolmentSteps? _steps;
     private readonly Action<Transaction, NodeId, NetworkId>? _addSteps;
 
     public MachineEndpoint(IServiceProvider services, MachineRouteOptions options)
     {
-        _handlers = new(services.GetRequiredService<RegistryHandlers>);
+        _replica = new(() => services.GetRequiredService<RegistryHandlers>().Replica);
         _logger = GuardedLoggers.Guard(services.GetService<ILogger<RegistryHandlers>>());
-        _addresses = options.AddressRange is { } range ? new(range, options.AddressValue) : null;
+        _host = new(options);
+        _settings = new(_host, _replica);
         _addSteps = options.AddEnrolmentSteps;
+        _steps = _addSteps is null ? null : new(_addSteps, _replica, _logger);
         var addFields = options.AddFields;
         Func<Peer, byte[]> render = peer => Render(peer, addFields);
-        var version = $"{options.AddressRange} {options.AddressValue} {addFields?.Method.Module.ModuleVersionId}";
-        Rendering = new(render, version) { RenderSelf = render, AddressOf = AddressOf, AddressRange = options.AddressRange?.ToString() };
+        var version = $"{_host.OwnPlan?.Range} {options.AddressValue} {addFields?.Method.Module.ModuleVersionId}";
+        Rendering = new(render, version) { RenderSelf = render, HostPlan = _host.OwnPlan };
+
+        // Creating the replica here would report its invalid options before the host runs.
+        (services.GetService<MachineHost>() ?? Replica.MachineHost).Describe = _host.Describe;
+        var lifetime = services.GetRequiredService<IHostApplicationLifetime>();
+        var background = new MachineBackground(services, _replica, _settings, _steps);
+        lifetime.ApplicationStarted.Register(() => _ = background.RunAsync(lifetime.ApplicationStopping));
     }
 
     public PeerRendering Rendering { get; }
 
-    private MembershipReplica Replica => _handlers.Value.Replica;
+    private MembershipReplica Replica => _replica.Value;
 
     public async Task<IResult> EnrolAsync(EnrolmentContext machine)
     {
-        var (enrolled, address) = _addresses is null ? (await machine.EnrolAsync(_addSteps), null) : await EnrolWithAddressAsync(machine, _addresses);
-        var response = new JsonObject { [MachineFields.Node] = enrolled.Node.Value, [MachineFields.Network] = enrolled.Network.Value };
-        if (address is not null) response[MachineFields.Address] = address;
-        if (enrolled.KeyNotApplied) response[MachineFields.KeyNotApplied] = true;
-        return TypedResults.Text(response.ToJsonString(), "application/json");
+        try
+        {
+            // State version 14 cannot remember that the steps have run, so they run at each enrolment.
+            machine.SendsHostName = await _settings.RequireAsync(machine.HttpContext.RequestAborted);
+            var enrolled = await (machine.SendsHostName && _steps is not null ? _steps.EnrolAsync(machine) : machine.EnrolAsync(_addSteps));
+            var allocated = await AllocateAsync(machine.HttpContext, enrolled.Node);
+            var address = Report(enrolled.Network, enrolled.Node, isNew: !enrolled.Existing && allocated == 0);
+
+            var response = new JsonObject { [MachineFields.Node] = enrolled.Node.Value, [MachineFields.Network] = enrolled.Network.Value };
+            if (address is not null) response[MachineFields.Address] = address;
+            if (enrolled.KeyNotApplied) response[MachineFields.KeyNotApplied] = true;
+            return TypedResults.Text(response.ToJsonString(), "application/json");
+        }
+        catch (ReplicaUnavailableException)
+        {
+            throw new MembershipRequestException(Rejection.From(Code.Unavailable), requestId: null);
+        }
     }
 
-    /// <summary>
-    /// Authenticating the signed request has already renewed the lease. A member that has not enrolled with a join key gets its address here.
-    /// </summary>
+    /// <summary>Authenticating the signed request has already renewed the lease.</summary>
     public async Task RenewAsync(HttpContext context)
     {
-        if (_addresses is { } plan)
-        {
-            var node = context.User.GetNode();
-            var networks = Replica.Read((plan, node), static (state, of) => of.plan.FindUnnumbered(state, of.node));
-            foreach (var network in networks.Take(AllocationsPerRenewalMax)) await AllocateAsync(context, plan, node, network);
-        }
-
+        await AllocateAsync(context, context.User.GetNode());
         Confirm(context);
     }
+
+    public Task ClaimAsync(HttpContext context) => ChangeAsync(context, async change =>
+    {
+        var hostName = (await ReadJsonAsync(context)).GetString() ?? "";
+        if (ClaimHostName.CheckHostName(hostName) is { } fault)
+            throw new MembershipRequestException(Rejection.From(fault.Code) with { Field = fault.Field }, requestId: null);
+        change.AddClaim(context.User.GetNode(), hostName);
+    });
 
     public async Task PublishAsync(HttpContext context)
     {
@@ -136,56 +160,67 @@ internal sealed class MachineEndpoint
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
-    private async Task<(EnrolledNode Enrolled, string? Address)> EnrolWithAddressAsync(EnrolmentContext machine, AddressPlan plan)
+    // The state machine gives each new member its address. This is for one that has lost it or found none free, and for a range that is not stored.
+    private async Task<int> AllocateAsync(HttpContext context, NodeId node)
     {
-        var isDeclared = IsDeclared(plan);
-        var allocation = -1;
-        try
+        var changes = Replica.Read((Host: _host, node), static (state, of) => of.Host.PlanIn(state) is { } plan ? PlanAllocations(state, plan, of.node) : []);
+
+        // A full range must not fail the request, or keep the machine from its addresses in other networks. So each has its own transaction.
+        await Task.WhenAll(changes.Select(async change =>
         {
-            var (enrolled, results) = await machine.EnrolWithAnswersAsync((change, node, network) =>
-            {
-                plan.Allocate(change, node, network, isDeclared);
-                allocation = change.Count - 1;
-                _addSteps?.Invoke(change, node, network);
-            });
-            return (enrolled, Report(plan, enrolled.Node, enrolled.Network, results.OfType<AllocatedValue>().First()));
-        }
-        catch (MembershipRequestException e) when (e.Code is Code.ValueInvalid && e.Step == allocation)
+            var outcome = await RegistryOf(context).RunTransactionAsync(change.Steps, context.RequestAborted);
+            if (outcome is Done<TransactionResult> { Answer.Steps: [.., AllocatedValue { Existing: false }] }) Report(change.Network, node, isNew: true);
+        }));
+        return changes.Count;
+    }
+
+    private static List<(NetworkId Network, Transaction Steps)> PlanAllocations(MembershipState state, AddressPlan plan, NodeId node)
+    {
+        ref readonly var t = ref state.Tables;
+        List<(NetworkId, Transaction)> changes = [];
+        foreach (var network in new PeerView(state, new(node)).Networks)
         {
-            // An admin has set the machine's address value to something invalid. That must not cost the machine its membership.
-            var enrolled = await machine.EnrolAsync(_addSteps);
-            _logger.AddressInvalid(enrolled.Node, enrolled.Network, plan.Name, plan.Last);
-            return (enrolled, null);
+            if (t.IsIsolated(network, node) || Addresses.NumberOf(t, plan, network, node) is not null) continue;
+            if (!CanAllocate(t, plan, network, node)) continue;
+
+            var change = new Transaction();
+            if (t.Values.DeclarationOf(plan.ValueName) is null) change.DeclareValue(plan.DefaultDeclaration);
+            changes.Add((network, change.AllocateValue(Scope.Of(network, node), plan.ValueName, 1, plan.Last)));
+            if (changes.Count == AllocationsPerRenewalMax) break;
         }
+
+        return changes;
     }
 
-    // A full range must not fail the renewal. The registry logs it, and the next renewal tries again.
-    private async Task AllocateAsync(HttpContext context, AddressPlan plan, NodeId node, NetworkId network)
+    // A machine without an address asks twice a minute, which must not fill the log. Only a stored range replaces an unusable number.
+    private static bool CanAllocate(in Tables t, AddressPlan plan, NetworkId network, NodeId node) => plan == t.Machines.Plan
+        ? Addresses.Choose(t, plan, network, node, 1, plan.Last) is not null
+        : !t.Values.Rows.ContainsKey(new(Scope.Of(network, node), plan.ValueName));
+
+    private static byte[] Render(Peer peer, Action<Peer, JsonObject>? addFields)
     {
-        var change = new Transaction();
-        plan.Allocate(change, node, network, IsDeclared(plan));
-        if (await RegistryOf(context).RunTransactionAsync(change, context.RequestAborted) is Done<TransactionResult> done)
-            Report(plan, node, network, done.Answer.Steps.OfType<AllocatedValue>().First());
-    }
-
-    private bool IsDeclared(AddressPlan plan) => Replica.Read(plan, static (state, plan) => plan.IsDeclaredIn(state));
-
-    private string? Report(AddressPlan plan, NodeId node, NetworkId network, AllocatedValue allocated)
-    {
-        var address = plan.AddressOf(allocated.Number);
-        if (address is null) _logger.AddressInvalid(node, network, plan.Name, plan.Last);
-        else if (!allocated.Existing) _logger.AddressAllocated(address, node, network);
-        return address;
-    }
-
-    private string? AddressOf(Peer peer, NetworkId network) => _addresses?.AddressOf(peer, network);
-
-    private byte[] Render(Peer peer, Action<Peer, JsonObject>? addFields)
-    {
-        var text = MachineJsonWriter.Write(peer, AddressOf, hidden: _addresses?.Name ?? "");
+        var text = MachineJsonWriter.Write(peer);
         if (addFields is null) return text;
         var json = JsonNode.Parse(text)!.AsObject();
         addFields(peer, json);
         return System.Text.Encoding.UTF8.GetBytes(json.ToJsonString());
+    }
+
+    // Returns a member's address, and logs a new or missing one.
+    private string? Report(NetworkId network, NodeId node, bool isNew)
+    {
+        var (plan, number, isShared, isIsolated) = Replica.Read(_host, (state, host) =>
+        {
+            var served = host.PlanIn(state);
+            var found = served is null ? null : Addresses.NumberOf(state.Tables, served, network, node);
+            return (served, found, state.Tables.Machines.Shared.ContainsKey(found ?? 0), state.Tables.IsIsolated(network, node));
+        });
+        if (plan is null || isIsolated) return null;
+
+        var address = number is null ? null : plan.AddressOf(number.Value);
+        if (address is null) _logger.AddressInvalid(node, network, plan.Range);
+        else if (isNew && isShared) _logger.AddressShared(address, node, network, plan.Range);
+        else if (isNew) _logger.AddressAllocated(address, node, network);
+        return address;
     }
 }

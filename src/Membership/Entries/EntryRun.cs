@@ -102,7 +102,7 @@ internal sealed class EntryRun(Draft state)
         var haveExpired = state.Header.Hold.IsActive && state.Tables.Ends.FirstAfter(timeBefore) <= state.Now;
         if (!haveReturned && !haveExpired) return;
         BeginSystemMutation();
-        Publish(new HeldRecordsChanged(), _context.ActorRole, requestId: null);
+        Publish(new HeldRecordsChanged(), _context.Actor, _context.ActorRole, requestId: null);
     }
 
     // Removes expired invites, join keys and join requests.
@@ -147,7 +147,7 @@ internal sealed class EntryRun(Draft state)
             var (_, network, target) = oldest;
             var invite = state.GetHeldInvite(target, network);
             state.RemoveInvite(target, network, invite);
-            Publish(new InviteExpired(network, target), _context.ActorRole, requestId: null);
+            Publish(new InviteExpired(network, target), _context.Actor, _context.ActorRole, requestId: null);
         }
     }
 
@@ -249,7 +249,7 @@ internal sealed class EntryRun(Draft state)
     private void PublishEvents(RequestId? requestId = null, Mutation? cause = null)
     {
         var start = _events.Count;
-        foreach (var (happened, role) in _context.EventsInOrder()) Publish(happened, role, requestId, cause);
+        foreach (var (happened, actor, role) in _context.EventsInOrder()) Publish(happened, actor, role, requestId, cause);
         LaterAdmissions.Mark(_events, start, _events.Count);
     }
 
@@ -271,9 +271,9 @@ internal sealed class EntryRun(Draft state)
             ? Actor.ForNode(actor.Node, node.KeyVersion)
             : actor;
 
-    private void Publish(Event e, string actorRole, RequestId? requestId, Mutation? cause = null)
+    private void Publish(Event e, Actor actor, string actorRole, RequestId? requestId, Mutation? cause = null)
     {
-        var applied = new AppliedEvent(_context.Revision, _context.Now, _context.Actor, actorRole, requestId, e) { OnBehalfOf = cause?.OnBehalfOf };
+        var applied = new AppliedEvent(_context.Revision, _context.Now, actor, actorRole, requestId, e) { OnBehalfOf = cause?.OnBehalfOf };
         _events.Add(applied);
         if (e is ValueEvent && !_context.IsAudited)
         {

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Net;
 
 namespace Membership.Events;
 
@@ -25,8 +26,10 @@ internal sealed class EventReader(IReadOnlyDictionary<string, object> attributes
 
     private Event? Create(string action) => action switch
     {
+        "address_range.set" => new AddressRangeSet(IPNetwork.TryParse(Text("range"), out var range) ? range : null, Text("value_name")),
         "cluster.held_records_changed" => new HeldRecordsChanged(),
         "cluster.time_corrected" => new ClusterTimeCorrected((long)Get<ulong>("old_time"), (long)Get<ulong>("new_time")) { Watched = new(Scope.Network) },
+        "enrolment.finished" => new EnrolmentFinished(Network, Target),
         "identity.external_id_set" => new ExternalIdSet(Node(), Text("external_id")),
         "invite.created" => new InviteCreated(Network, Node("inviter_id"), Target),
         "invite.expired" => new InviteExpired(Network, Target),
@@ -46,6 +49,7 @@ internal sealed class EventReader(IReadOnlyDictionary<string, object> attributes
         "member.expiry_set" => new MemberExpirySet(Network, Target, Number("expires_at")),
         "member.kicked" => new MemberKicked(Target, Network, Role("role")) { OldTags = OldTags },
         "member.promoted" => new MemberPromoted(Network, Target, Role("old_role"), Cause),
+        "member.renamed" => new MemberRenamed(Network, Target, Text("name")),
         "member.suspension_set" => new MemberSuspensionSet(Network, Target, Flag("suspended"))
         {
             AwaitsApproval = attributes.GetValueOrDefault("awaits_approval") is true,

@@ -17,6 +17,7 @@ internal static class Migrations
         if (Reaches(12)) Version12Migration.Run(state);
         if (Reaches(13)) Version13Migration.Run(state);
         if (Reaches(14)) Version14Migration.Run(state);
+        if (Reaches(15)) Version15Migration.Run(state);
         state.Header.StateVersion = target;
         state.Tables.Ends.Follow(state.Header);
 

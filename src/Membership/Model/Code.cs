@@ -134,6 +134,10 @@ public enum Code : ushort
     Suspended = 130,
     RangeFull = 131,
     ApprovalPending = 132,
+
+    // Names of members.
+    MemberNameInvalid = 140,
+    MemberNameTaken = 141,
 #pragma warning restore CS1591
 }
 

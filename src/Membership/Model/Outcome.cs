@@ -72,6 +72,9 @@ public readonly record struct MutationResults(
     /// <summary>The number that <c>allocate_value</c> assigned or found.</summary>
     internal uint Allocated { get => Number; init => Number = value; }
 
+    /// <summary>The number of members whose address a new range has changed.</summary>
+    internal uint Moved { get => Number; init => Number = value; }
+
     /// <summary>True when an enrolled member keeps tags or lifetimes that differ from those of its join key.</summary>
     internal bool KeyNotApplied => !Network.IsBackbone;
 

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
+using System.Security.Cryptography;
 using System.Text.Json.Serialization;
 
 namespace Membership;
@@ -17,6 +18,7 @@ public readonly record struct PublicKey : IComparable<PublicKey>, ISpanParsable<
     public const int Length = 32;
 
     private const int TextLength = 44;
+    private const int FingerprintBytes = 10;
 
     private readonly ulong _a, _b, _c, _d;
 
@@ -30,6 +32,10 @@ public readonly record struct PublicKey : IComparable<PublicKey>, ISpanParsable<
         _c = BinaryPrimitives.ReadUInt64BigEndian(bytes[16..]);
         _d = BinaryPrimitives.ReadUInt64BigEndian(bytes[24..]);
     }
+
+    /// <summary>A short form for people to compare: the first 80 bits of the key's SHA-256 in hex, such as <c>fe81-2c12-f3ab-4ce6-ac5d</c>.</summary>
+    public string Fingerprint =>
+        string.Join('-', SHA256.HashData(ToArray()).Take(FingerprintBytes).Chunk(2).Select(static group => Convert.ToHexStringLower(group)));
 
     /// <summary>Writes the 32 bytes.</summary>
     public void CopyTo(Span<byte> destination)

@@ -119,4 +119,7 @@ internal static class StateVersions
 
     /// <summary>A condition reveals neither the values nor the changes of a node that the caller cannot see.</summary>
     public const uint HiddenNodes = 15;
+
+    /// <summary>Adds the address range, names, last seen times, approval, pending enrolment steps, and join keys with an external id.</summary>
+    public const uint Machines = 15;
 }

@@ -51,11 +51,13 @@ public sealed record AllocateValue(Scope Scope, string Name, uint First, uint La
     {
         if (ValueGate.CheckStore(c, Scope, Name, out var declaration) is var gate and not Code.Ok) return gate;
         if (declaration is not { Unique: true }) return Code.ValueNotUnique;
+        if (c.State.Tables.Machines.Plan is { } plan && plan.ValueName == Name && Scope.Network is { } network) return AllocateAddress(c, plan, network);
         if (c.State.Tables.Values.Rows.TryGetValue(new(Scope, Name), out var row)) return AnswerHeld(c, row);
 
         var pool = new PoolKey(Scope.Network ?? NetworkId.Backbone, Name);
         var history = c.State.Tables.Values.Pools.GetValueOrDefault(pool);
-        var free = Numbers.FindFree(Numbers.CounterOf(c.State.Tables.Values, pool), First, Last, StartAfter(history), history?.Released ?? []);
+        var start = Numbers.StartAfter(history, First, Last);
+        var free = Numbers.FindFree(Numbers.CounterOf(c.State.Tables.Values, pool), First, Last, start, history?.Released ?? []);
         if (free is not { } number) return Code.RangeFull;
         if (new SetValue(Scope, Name, number.ToString(NumberFormatInfo.InvariantInfo)).ApplyFor(c, Kind) is var stored and not Code.Ok) return stored;
 
@@ -71,11 +73,12 @@ public sealed record AllocateValue(Scope Scope, string Name, uint First, uint La
         return Code.Ok;
     }
 
-    // The search continues after the last number. If that was from another range, a start at the first number would prefer the numbers that were released.
-    private uint StartAfter(PoolHistory? history)
+    private Code AllocateAddress(MutationContext c, AddressPlan plan, NetworkId network)
     {
-        if (history is null || history.Last == Last) return First;
-        if (history.Last >= First && history.Last < Last) return history.Last + 1;
-        return First + (uint)(history.Last % (Last - First + 1L));
+        var node = Scope.Node!.Value;
+        var existed = Addresses.NumberOf(c.State.Tables, plan, network, node) is not null;
+        if (Activation.GiveAddress(c, network, node, First, Last) is var code and not Code.Ok) return code;
+        c.Results = new() { Allocated = Addresses.NumberOf(c.State.Tables, plan, network, node)!.Value, Existed = existed };
+        return Code.Ok;
     }
 }

@@ -45,6 +45,9 @@ public sealed record CreateJoinKey(NetworkId Network, uint KeyId, TokenVerifier 
     /// <summary>The lifetime of the nodes that the key registers: 30 s to ten years, or 0 for permanent nodes. It needs <see cref="Enrols"/>.</summary>
     public uint NodeLifetimeS { get; init; }
 
+    /// <summary>The external id of the nodes that the key registers; empty for none. It needs <see cref="Enrols"/>.</summary>
+    public string ExternalId { get; init; } = "";
+
     /// <summary>The node id of the sender; null when the request has none. If the actor is a node, the id must be that of the actor.</summary>
     public NodeId? Node { get; init; }
 
@@ -53,7 +56,13 @@ public sealed record CreateJoinKey(NetworkId Network, uint KeyId, TokenVerifier 
 
     internal override MutationSubject Subject => new(Network);
 
-    internal override uint FieldsSinceVersion => RequiresApproval ? StateVersions.Approval : Enrols ? StateVersions.Enrolment : 0;
+    internal override uint FieldsSinceVersion => this switch
+    {
+        { ExternalId.Length: > 0 } => StateVersions.Machines,
+        { RequiresApproval: true } => StateVersions.Approval,
+        { Enrols: true } => StateVersions.Enrolment,
+        _ => 0,
+    };
 
     internal override bool ReturnsSecret => true;
 
@@ -63,12 +72,14 @@ public sealed record CreateJoinKey(NetworkId Network, uint KeyId, TokenVerifier 
         if (Tags.IsDefault || Tags.Contains(null!)) return new(Code.InvalidArgument, "tags");
         if (RequiresApproval && !Enrols) return new(Code.InvalidArgument, "enrols");
         if (NodeLifetimeS > 0 && !Enrols) return new(Code.InvalidArgument, "node_lifetime_s");
+        if (ShapeFault.Text(ExternalId, "external_id") is { } text) return text;
+        if (ExternalId.Length > 0 && !Enrols) return new(Code.InvalidArgument, "external_id");
         return ShapeFault.Note(Label, "label") ?? ShapeFault.Node(Node, "node_id") ?? ShapeFault.Network(Network);
     }
 
     internal override void WriteFields(ref FieldWriter w)
     {
-        var fields = RequiresApproval ? 13 : Enrols ? 12 : 11;
+        var fields = FieldsIn(FieldsSinceVersion);
         w.WriteArrayHeader(fields);
         w.Write(Network);
         w.Write(KeyId);
@@ -81,19 +92,14 @@ public sealed record CreateJoinKey(NetworkId Network, uint KeyId, TokenVerifier 
         w.Write(MemberLifetimeS);
         w.Write(Node);
         if (fields > 11) w.Write(NodeLifetimeS);
-        if (fields > 12) w.Write(true);
+        if (fields > 12) w.Write(RequiresApproval);
+        if (fields > 13) w.Write(ExternalId);
     }
 
     internal static CreateJoinKey Read(ref FieldReader r)
     {
         var fields = r.ReadArrayHeader(int.MaxValue);
-        var fieldsMax = r.StateVersion switch
-        {
-            < StateVersions.Enrolment => 11,
-            < StateVersions.Approval => 12,
-            _ => 13,
-        };
-        if (fields < 11 || fields > fieldsMax) throw new FormatViolationException("wrong number of fields");
+        if (fields < 11 || fields > FieldsIn(r.StateVersion)) throw new FormatViolationException("wrong number of fields");
         var enrols = fields > 11;
         return new(r.ReadNetworkId(), r.ReadUInt32(), new(r.ReadSalt(), r.ReadTokenMac()))
         {
@@ -106,6 +112,7 @@ public sealed record CreateJoinKey(NetworkId Network, uint KeyId, TokenVerifier 
             Enrols = enrols,
             NodeLifetimeS = enrols ? r.ReadUInt32() : 0,
             RequiresApproval = fields > 12 && r.ReadBoolean(),
+            ExternalId = fields > 13 ? r.ReadText() : "",
         };
     }
 
@@ -118,8 +125,9 @@ public sealed record CreateJoinKey(NetworkId Network, uint KeyId, TokenVerifier 
     {
         if (RoleGate.OwnerOrAdmin(c, Network, Node, out var network) is var gate and not Code.Ok) return gate;
 
-        // The owner of a network must not open a closed registration.
+        // The owner of a network must not open a closed registration, or confer the roles of an external id.
         if (Enrols && !c.Actor.IsAdmin) return Code.AdminRequired;
+        if (!NameRules.FitsBytes(ExternalId, c.Limits.ExternalIdBytesMax)) return Code.ExternalIdInvalid;
         if (!Expiry.TryGetTimeLeft(c.Now, c.Limits, out var left) || MemberLifetimeS > c.Limits.LifetimeMaxS) return Code.ExpiryInvalid;
         if (!SetNodeEphemeral.IsLifetime(NodeLifetimeS, c.Limits)) return Code.ExpiryInvalid;
         if (TagChange.Check(Tags, c.Limits) is var code and not Code.Ok) return code;
@@ -130,7 +138,7 @@ public sealed record CreateJoinKey(NetworkId Network, uint KeyId, TokenVerifier 
         ImmutableArray<string> tags = [.. Tags.Distinct(StringComparer.Ordinal)];
         var key = new JoinKeyRow(Verifier, Label, c.Actor.Node, c.Now, c.Revision, end, Uses, Used: 0, tags, MemberLifetimeS);
         var setter = c.Actor.Kind == ActorKind.NetworkAdmin ? network.AdminToken!.Value.Setter : default;
-        key = key with { Enrols = Enrols, RequiresApproval = RequiresApproval, NodeLifetimeS = NodeLifetimeS, TokenSetter = setter };
+        key = key with { Enrols = Enrols, RequiresApproval = RequiresApproval, NodeLifetimeS = NodeLifetimeS, TokenSetter = setter, ExternalId = ExternalId };
         c.State.PutJoinKey(new(Network, KeyId), key);
         c.Results = new() { KeyId = KeyId };
         c.Emit(new JoinKeyCreated(Network, KeyId, Label, left == 0 ? 0 : (uint)Math.Min(end / 1000, uint.MaxValue), Uses, tags, MemberLifetimeS)
@@ -141,6 +149,14 @@ public sealed record CreateJoinKey(NetworkId Network, uint KeyId, TokenVerifier 
         });
         return Code.Ok;
     }
+
+    private static int FieldsIn(uint? stateVersion) => stateVersion switch
+    {
+        < StateVersions.Enrolment => 11,
+        < StateVersions.Approval => 12,
+        < StateVersions.Machines => 13,
+        _ => 14,
+    };
 
     private bool IsFull(MutationContext c)
     {

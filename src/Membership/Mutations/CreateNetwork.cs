@@ -116,8 +116,13 @@ public sealed record CreateNetwork : Mutation
         if (Creator is { } owner) c.State.AddMember(id, owner, Admission.NewMember(c, Role.Owner));
         c.Results = new(Network: id);
         c.Emit(new NetworkCreated(id, Name, JoinRule, Creator ?? NodeId.Nobody, Enterprise, Managed: Rules is not null));
+        if (Creator is { } node && IsMachine(c.State.Tables, node)) Activation.Run(c, id, node);
         return Code.Ok;
     }
+
+    // A network's creator often stands for a person or a service, which needs no address.
+    private static bool IsMachine(in Tables t, NodeId node) =>
+        t.Machines.Claims.ContainsKey(node) || (t.Machines.Plan is { } plan && Addresses.HasAny(t, plan, node));
 
     private Code CheckCreator(MutationContext c)
     {

@@ -48,6 +48,7 @@ public sealed record DeclareValue(ValueDeclaration Declaration) : Mutation
         var values = c.State.Tables.Values;
         var old = values.DeclarationOf(Declaration.Name) ?? new(Declaration.Name);
         if (old == Declaration) return Code.Ok;
+        if (!Declaration.Unique && Declaration.Name == c.State.Tables.Machines.Plan?.ValueName) return Code.ValueNameInUse;
 
         // To build or drop the index of existing values, one entry would have to read all values.
         var held = old.Unique != Declaration.Unique && values.Names.TryGetValue(new(Declaration.Name), out var use) ? use.Count : 0;

@@ -23,6 +23,11 @@ public sealed record EnrolNode(PublicKey PublicKey, NetworkId Network, uint KeyI
     /// <inheritdoc/>
     public override MutationKind Kind => MutationKind.EnrolNode;
 
+    /// <summary>The host name that the machine has sent to the machine routes; null for none.</summary>
+    internal string? HostName { get; init; }
+
+    internal override uint FieldsSinceVersion => HostName is null ? 0 : StateVersions.Machines;
+
     internal override MutationSubject Subject => new(Network);
 
     internal override PublicKey? RegisteredKey => PublicKey;
@@ -31,22 +36,32 @@ public sealed record EnrolNode(PublicKey PublicKey, NetworkId Network, uint KeyI
 
     internal override int WorkUnits => WorkUnitsOfNewKey;
 
-    internal override ShapeFault? CheckShape() => Proof.Bytes.IsEmpty ? new(Code.InvalidArgument, "key") : ShapeFault.Network(Network);
+    internal override ShapeFault? CheckShape()
+    {
+        if (Proof.Bytes.IsEmpty) return new(Code.InvalidArgument, "key");
+        return ShapeFault.Network(Network) ?? (HostName is null ? null : ClaimHostName.CheckHostName(HostName));
+    }
 
     internal override void WriteFields(ref FieldWriter w)
     {
-        w.WriteArrayHeader(5);
+        w.WriteArrayHeader(HostName is null ? 5 : 6);
         w.Write(PublicKey);
         w.Write(Network);
         w.Write(KeyId);
         w.Write(Proof);
         w.Write((ushort)Verdict);
+        if (HostName is not null) w.Write(HostName);
     }
 
     internal static EnrolNode Read(ref FieldReader r)
     {
-        r.ReadArrayHeaderOf(5);
-        return new(r.ReadPublicKey(), r.ReadNetworkId(), r.ReadUInt32(), r.ReadTokenMac(), FieldFormats.ReadVerdict(ref r, Code.KeyInvalid, Code.SignatureInvalid));
+        var hasName = r.ReadArrayHeaderOfOneMore(5);
+        if (hasName && r.StateVersion < StateVersions.Machines) throw new FormatViolationException("wrong number of fields");
+        return new(r.ReadPublicKey(), r.ReadNetworkId(), r.ReadUInt32(), r.ReadTokenMac())
+        {
+            Verdict = FieldFormats.ReadVerdict(ref r, Code.KeyInvalid, Code.SignatureInvalid),
+            HostName = hasName ? r.ReadText() : null,
+        };
     }
 
     internal override CapacityNeed NeedIn(Draft state) =>
@@ -77,6 +92,7 @@ public sealed record EnrolNode(PublicKey PublicKey, NetworkId Network, uint KeyI
 
         // 6. An unknown pair is registered.
         if (node is null && Register(c, key.NodeLifetimeS, out id) is var code and not Code.Ok) return code;
+        if (node is null && key.ExternalId.Length > 0) SetExternalId.Set(c, id, key.ExternalId);
 
         // 7. The node joins, and gets the key's lifetime.
         var (_, keepsExpiry) = JoinKeyUse.Admit(c, KeyName, key, id);
@@ -99,9 +115,12 @@ public sealed record EnrolNode(PublicKey PublicKey, NetworkId Network, uint KeyI
         return Code.Ok;
     }
 
-    /// <summary>Renews the node, and sets the results.</summary>
+    /// <summary>Renews the node, stores its host name, and sets the results.</summary>
     internal Code RenewAndAnswer(MutationContext c, NodeId id, bool wasMember, bool isApplied)
     {
+        // A host only passes on the machine's signed request.
+        if (c.StateVersion >= StateVersions.Machines) c.AttributeTo(PublicKey);
+        if (HostName is not null) Activation.Claim(c, id, HostName);
         RenewNode.Renew(c, id, c.State.EndOfNode(id));
         var ofNode = c.Results.ExpiresAt;
         var ofMembership = c.State.DateOf(c.State.Tables.Ends.OwnEndOf(Network, id));

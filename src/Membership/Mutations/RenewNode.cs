@@ -6,7 +6,7 @@ using Membership.State;
 
 namespace Membership;
 
-/// <summary><c>renew_node</c>: extends the lease of an ephemeral node to one lifetime from now. It yields no event.</summary>
+/// <summary><c>renew_node</c>: records that a node was seen, and extends its lease to one lifetime from now. It yields no event.</summary>
 /// <param name="Node">The node.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RenewNode(NodeId Node) : Mutation
@@ -48,6 +48,7 @@ public sealed record RenewNode(NodeId Node) : Mutation
     /// <summary>Stores the ends of a node with a lifetime that begins now, without recording a renewal.</summary>
     internal static void Restart(MutationContext c, NodeId node, StoredNodeExpiry end)
     {
+        if (end is { LifetimeS: 0, RenewedAt: > 0 } && c.StateVersion >= StateVersions.Machines) c.State.PutSeen(node, end.RenewedAt);
         if (end.LifetimeS == 0) end = end with { RenewedAt = 0 };
         end = end with { Renewed = c.State.EndIn(end.LifetimeS * 1000L) };
         c.Results = new() { Node = node, ExpiresAt = c.State.DateOf(end.Earlier) };

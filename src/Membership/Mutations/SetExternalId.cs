@@ -43,13 +43,14 @@ public sealed record SetExternalId(NodeId Node, string ExternalId) : Mutation
         if (!c.State.TryGetNode(Node, out var node)) return Code.NodeNotFound;
 
         c.Results = new(Node: Node);
-        if (node.ExternalId != ExternalId)
-        {
-            c.State.ChangeNode(Node, node with { ExternalId = ExternalId });
-            c.Emit(new ExternalIdSet(Node, ExternalId));
-        }
-
+        if (node.ExternalId != ExternalId) Set(c, Node, ExternalId);
         PreAssignedRoles.ApplyTo(c, Node, ExternalId);
         return Code.Ok;
+    }
+
+    internal static void Set(MutationContext c, NodeId id, string externalId)
+    {
+        c.State.ChangeNode(id, c.State.GetNode(id) with { ExternalId = externalId });
+        c.Emit(new ExternalIdSet(id, externalId));
     }
 }

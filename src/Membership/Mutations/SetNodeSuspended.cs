@@ -46,6 +46,7 @@ public sealed record SetNodeSuspended(NodeId Node, bool Suspended) : Mutation
         if (!c.State.TrySetSuspension(new(Node, NetworkId.Backbone), Suspended)) return Code.Ok;
         c.State.ChangeNode(Node, node);
         c.Emit(new NodeSuspensionSet(Node, Suspended));
+        foreach (var network in Departure.NetworksOf(c, Node)) Activation.Run(c, network, Node);
         return Code.Ok;
     }
 }

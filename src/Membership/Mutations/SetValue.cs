@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Globalization;
 using System.Text.Unicode;
 using Membership.Events;
 using Membership.Mutations;
@@ -60,15 +61,27 @@ public sealed record SetValue(Scope Scope, string Name, ValueContent Content) : 
         if (declaration?.Allows(Scope) is false) return Code.NotAuthorized;
         if (CheckContent(c.Limits, declaration) is var content and not Code.Ok) return content;
 
+        c.Results = new() { Existed = c.State.Tables.Values.Rows.ContainsKey(new(Scope, Name)) };
+        var plan = c.State.Tables.Machines.Plan;
+        if (plan?.ValueName != Name || Scope is not { Network: { } network, Node: { } node }) return Store(c, declaration, WriterOf(c), command);
+
+        if (plan.Read(Content) is not { } number) return Code.ValueInvalid;
+        if (number == Addresses.NumberOf(c.State.Tables, plan, network, node)) return Code.Ok;
+        if (Addresses.FindCollision(c.State.Tables, network, node, number) is not null) return Code.ValueTaken;
+        return (this with { Content = number.ToString(NumberFormatInfo.InvariantInfo) }).Store(c, declaration, WriterOf(c), command);
+    }
+
+    /// <summary>Stores valid content, if it is unique where it must be, and there is capacity for it.</summary>
+    internal Code Store(MutationContext c, ValueDeclaration? declaration, ulong writer, MutationKind command)
+    {
         var (values, key) = (c.State.Tables.Values, new ValueKey(Scope, Name));
         var exists = values.Rows.TryGetValue(key, out var old);
-        c.Results = new() { Existed = exists };
         if (exists && old.Content == Content) return Code.Ok;
 
         var bytes = Content.Bytes.ToArray();
         if (declaration is { Unique: true } && values.Unique.TryGetValue(UniqueKey.Of(key, bytes), out var place) && place != key.Place) return Code.ValueTaken;
         if (!exists && IsScopeFull(c)) return Code.TooManyValues;
-        var row = new ValueRow(Content.Kind, bytes, c.Revision) { Writer = WriterOf(c) };
+        var row = new ValueRow(Content.Kind, bytes, c.Revision) { Writer = writer };
         if (!HasRoom(c, row, exists ? old : null))
         {
             // A replacement that is not larger always passes. Without room in its writer's share, it stays in the share of the former writer.

@@ -47,10 +47,31 @@ public sealed record NetworkAnswer(
 /// <param name="JoinedAt">The time of joining, in Unix ms. On the backbone, this is the time of registration.</param>
 public sealed record MemberAnswer(NodeAddress Address, Role Role, ImmutableArray<string> Tags, bool TaskExec, long JoinedAt)
 {
-    /// <summary>The current key of the node; null unless the query has a <see cref="NodeSelection"/>.</summary>
+    /// <summary>The name in this network; null for none, and unless the requester is the member, its peer or a manager.</summary>
+    public string? Name { get; init; }
+
+    /// <summary>The IP address in this network; null for none, and unless the requester may read the value that holds it.</summary>
+    public string? IpAddress { get; init; }
+
+    /// <summary>The node's <see cref="NodeAnswer.LastSeen"/>; null unless the requester may see the node.</summary>
+    public long? LastSeen { get; init; }
+
+    /// <summary>For managers, while the member waits for approval: the host name that its machine claims; null for none.</summary>
+    public string? ClaimedName { get; init; }
+
+    /// <summary>For managers, while the member waits for approval or for its enrolment steps: the join key that has admitted it.</summary>
+    public AdmittingKey? AdmittedBy { get; init; }
+
+    /// <summary>For managers, while the member waits for approval: the removal of its key pair from this network; null for none.</summary>
+    public RemovalAnswer? EarlierRemoval { get; init; }
+
+    /// <summary>True while the member has no peers, because a host has yet to run its enrolment steps.</summary>
+    public bool AwaitsSteps { get; init; }
+
+    /// <summary>The current key of the node; null unless the query selects nodes, or a manager sees a member that waits for approval.</summary>
     public PublicKey? PublicKey { get; init; }
 
-    /// <summary>The external id of the node, empty when it has none; null unless the query has a <see cref="NodeSelection"/>.</summary>
+    /// <summary>The external id, for admins and the node itself. For none, it is empty if the query selects nodes, and otherwise null.</summary>
     public string? ExternalId { get; init; }
 
     /// <summary>The node's <see cref="NodeAnswer.RenewedAt"/>; null unless the query has a <see cref="NodeSelection"/>.</summary>
@@ -77,7 +98,7 @@ public sealed record MemberAnswer(NodeAddress Address, Role Role, ImmutableArray
     /// <summary>True when the node is suspended in all its networks.</summary>
     public bool IsNodeSuspended { get; init; }
 
-    /// <summary>True when the member waits for the approval that its join key requires. It is suspended until a manager resumes it.</summary>
+    /// <summary>True when the member waits for the approval that its join key requires. It is suspended until a manager approves it.</summary>
     public bool AwaitsApproval { get; init; }
 }
 
@@ -111,6 +132,9 @@ public sealed record NodeAnswer(
 
     /// <summary>The last renewal of an ephemeral node in Unix ms; null for other nodes, and until the first renewal.</summary>
     public long? RenewedAt { get; init; }
+
+    /// <summary>The last renewal in Unix ms, with or without a lease; null until the first one.</summary>
+    public long? LastSeen { get; init; }
 
     /// <summary>For admins: the origin of the lifetime, or the caller that has removed it. Null if it is unknown or there is none.</summary>
     public Setter? LifetimeSetBy { get; init; }

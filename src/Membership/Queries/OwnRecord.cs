@@ -10,22 +10,30 @@ namespace Membership.Queries;
 /// <param name="Networks">The rest of each membership, in the order of the node's networks.</param>
 internal sealed record OwnRecord(Peer Self, ImmutableArray<OwnNetwork> Networks)
 {
+    /// <summary>The host name that the machine has claimed; empty for none. Null unless the stream's host accepts claims.</summary>
+    public string? HostName { get; init; }
+
+    /// <inheritdoc cref="PeerView.Colliding"/>
+    public ImmutableArray<NumberKey> Colliding { get; init; } = [];
+
     /// <summary>Returns null when the node has no selected network.</summary>
     public static OwnRecord? Of(PeerView view)
     {
         if (view.FindSelf() is not { } self) return null;
         var (networks, room) = (ImmutableArray.CreateBuilder<OwnNetwork>(self.Networks.Length), PeerView.ValueBytesMax);
         foreach (var membership in self.Networks) networks.Add(Describe(view.State, membership, self.Node, ref room));
-        return new(self, networks.MoveToImmutable());
+        var acceptsClaims = view.Selection.IsOfMachine && view.State.Version >= StateVersions.Machines;
+        var hostName = acceptsClaims ? view.State.Tables.Machines.Claims.GetValueOrDefault(self.Node) ?? "" : null;
+        return new(self, networks.MoveToImmutable()) { HostName = hostName, Colliding = view.Colliding };
     }
 
     /// <summary>Returns a hash that changes with the record. A waiting stream keeps only this.</summary>
     public ulong Stamp()
     {
-        var stamp = PeerStream.AddSelf(0, Self);
+        var stamp = Add(PeerStream.AddColliding(PeerStream.AddSelf(0, Self), Colliding), HostName);
         foreach (var own in Networks)
         {
-            stamp = XxHash64.HashToUInt64(MemoryMarshal.AsBytes(own.Name.AsSpan()), (long)PeerStream.Add(stamp, own.Membership.Network.Value));
+            stamp = Add(Add(PeerStream.Add(stamp, own.Membership.Network.Value), own.Name), own.Membership.Name);
             stamp = PeerStream.Add(stamp, (ulong)(own.ExpiresAtS ?? 0));
             stamp = PeerStream.Add(stamp, (own.IsSuspended ? 1UL : 0) | (own.AwaitsApproval ? 2UL : 0) | (own.IsTruncated ? 4UL : 0));
             foreach (var value in own.Values) stamp = PeerStream.Add(stamp, value.Revision);
@@ -34,6 +42,8 @@ internal sealed record OwnRecord(Peer Self, ImmutableArray<OwnNetwork> Networks)
         return stamp;
     }
 
+    private static ulong Add(ulong stamp, string? text) => text is null ? stamp : XxHash64.HashToUInt64(MemoryMarshal.AsBytes(text.AsSpan()), (long)stamp);
+
     private static OwnNetwork Describe(MembershipState state, SharedNetwork membership, NodeId node, ref int room)
     {
         ref readonly var tables = ref state.Tables;
@@ -41,8 +51,10 @@ internal sealed record OwnRecord(Peer Self, ImmutableArray<OwnNetwork> Networks)
         var nodeEnd = tables.Ends.Nodes.TryGetValue(node, out var ofNode) ? ofNode.Fixed : ExpiryTables.Never;
         var expiresAt = ClusterClock.DateOf(state.Header, Math.Min(tables.Ends.OwnEndOf(network, node), nodeEnd));
         var own = new OwnNetwork(membership, tables.Networks.Get(network).Name, expiresAt / 1000);
-        if (!tables.IsSuspended(network, node)) return WithValues(own, tables, node, ref room);
-        var isWaiting = tables.TryGetMember(network, node, out var member) && member.AwaitsApproval;
+        if (!tables.IsIsolated(network, node)) return WithValues(own, tables, node, ref room);
+
+        // To the machine, its enrolment steps are part of the approval.
+        var isWaiting = tables.AwaitsApproval(network, node) || !tables.IsSuspended(network, node);
         return own with { IsSuspended = true, AwaitsApproval = isWaiting };
     }
 

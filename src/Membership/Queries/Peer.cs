@@ -31,7 +31,13 @@ public sealed record PeerSelection(NodeId Node)
     /// </summary>
     public bool IncludeSelf { get; init; }
 
-    internal bool Includes(string name) => Names is [AllValues] || Names.Contains(name);
+    /// <summary>True for the stream of the machine routes, whose peers have names and addresses.</summary>
+    internal bool IsOfMachine => Names is [AllValues];
+
+    /// <summary>The addresses that the machine routes of this host serve until the state has a range; null for none.</summary>
+    internal AddressPlan? HostPlan { get; init; }
+
+    internal bool Includes(string name) => IsOfMachine || Names.Contains(name);
 }
 
 /// <summary>A peer of a node. Two peers are equal when their contents are.</summary>
@@ -65,6 +71,15 @@ public sealed record Peer(NodeId Node, PublicKey PublicKey, ImmutableArray<Share
 /// <param name="Tags">The peer's tags.</param>
 public sealed record SharedNetwork(NetworkId Network, Role Role, ImmutableArray<string> Tags)
 {
+    /// <summary>On the machine routes: the peer's name; null for none.</summary>
+    internal string? Name { get; init; }
+
+    /// <summary>On the machine routes: the peer's offset in the <see cref="Plan"/>; null for none.</summary>
+    internal uint? Number { get; init; }
+
+    /// <summary>On the machine routes: the range that they serve; null for none.</summary>
+    internal AddressPlan? Plan { get; init; }
+
     /// <inheritdoc/>
     public bool Equals(SharedNetwork? other) => other is not null && (Network, Role) == (other.Network, other.Role) && Tags.SequenceEqual(other.Tags);
 

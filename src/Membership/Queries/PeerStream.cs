@@ -69,7 +69,9 @@ internal static class PeerStream
             else peers.Add(peer);
         }
 
-        var seen = view.Sights.IsEmpty || view.Sights.Any(static sight => sight.IsAll) ? null : shared.CopyMembers(view);
+        // A new address for a colliding peer must wake the stream, although that peer is not listed.
+        var isRestricted = !view.Sights.IsEmpty && !view.Sights.Any(static sight => sight.IsAll) && view.Colliding.IsEmpty;
+        var seen = isRestricted ? shared.CopyMembers(view) : null;
         if (changed is null || left < 0)
         {
             peers.Clear();
@@ -136,7 +138,7 @@ internal static class PeerStream
             basis = AddStrangers(basis, view, network);
         }
 
-        return (uint)basis;
+        return (uint)AddColliding(basis, view.Colliding);
     }
 
     // Every replica must add them in the same order, whichever of them it has indexed.
@@ -163,6 +165,13 @@ internal static class PeerStream
         foreach (var own in self.Networks) basis = Add(Add(basis, (ulong)own.Role), own.Tags);
         foreach (var value in self.Values) basis = Add(basis, value.Revision);
         return Add(basis, (ulong)self.Values.Length);
+    }
+
+    /// <summary>Extends a hash by the memberships that a machine's stream leaves out.</summary>
+    public static ulong AddColliding(ulong basis, ImmutableArray<NumberKey> colliding)
+    {
+        foreach (var (number, node, network) in colliding) basis = Add(Add(basis, (ulong)number << 32 | node.Number), network.Value);
+        return basis;
     }
 
     // The successor of an expired owner shows its new role before an event reports it.

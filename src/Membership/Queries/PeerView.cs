@@ -31,9 +31,15 @@ internal sealed class PeerView(MembershipState state, PeerSelection selection)
     /// <summary>The members that the node sees in each of <see cref="Networks"/>; empty when no rule and no suspension of the node limits its sight.</summary>
     public ImmutableArray<TagSight> Sights => field.IsDefault ? field = FindSights() : field;
 
+    /// <summary>The addresses of a machine's stream; null for any other view, and for no addresses.</summary>
+    public AddressPlan? Plan => selection.IsOfMachine && state.Tables.Machines.Settings is { IsChosen: true } stored ? stored.Plan : selection.HostPlan;
+
+    /// <summary>The memberships that a machine's stream leaves out, because it has their address for another node.</summary>
+    public ImmutableArray<NumberKey> Colliding => field.IsDefault ? field = Plan is { } plan ? AddressCollisions.Find(this, plan) : [] : field;
+
     /// <summary>Estimates the size of a peer.</summary>
     public static int BytesOf(Peer? peer) =>
-        RecordBytes + (peer is null ? 0 : peer.Networks.Sum(shared => RecordBytes + shared.Tags.Sum(tag => tag.Length)) + peer.Values.Sum(BytesOf));
+        RecordBytes + (peer is null ? 0 : peer.Networks.Sum(BytesOf) + peer.Values.Sum(BytesOf));
 
     /// <summary>Estimates the size of a value.</summary>
     public static int BytesOf(StoredValue value) => RecordBytes + value.Name.Length + value.Content.Bytes.Length;
@@ -48,7 +54,10 @@ internal sealed class PeerView(MembershipState state, PeerSelection selection)
     public TagSight SightIn(NetworkId network) => Sights.IsEmpty ? TagSight.All : Sights[Networks.BinarySearch(network)];
 
     /// <summary>Returns true when the node sees a stored member of one of its selected networks. The node can be among the members that it sees.</summary>
-    public bool Sees(NetworkId network, NodeId member) => Peering.Sees(state.Tables, SightIn(network), network, member);
+    public bool Sees(NetworkId network, NodeId member) => IsConnectedTo(network, member) && !Collides(network, member);
+
+    /// <summary>Returns true when the node would see a member whatever its address.</summary>
+    public bool IsConnectedTo(NetworkId network, NodeId member) => Peering.Sees(state.Tables, SightIn(network), network, member);
 
     /// <summary>Returns true when the node sees a member in any selected network. The result is equal for all views with one <see cref="PeerSight"/>.</summary>
     public bool Sees(NodeId member)
@@ -111,6 +120,21 @@ internal sealed class PeerView(MembershipState state, PeerSelection selection)
     /// <summary>Returns all peers after an id, in ascending order.</summary>
     public Page<Peer, NodeId> ListAll(NodeId after) => new([.. FirstAfter(after, state.Tables.Nodes.Count).Select(id => Find(id)!)], null);
 
+    private static int BytesOf(SharedNetwork shared) => RecordBytes + shared.Tags.Sum(tag => tag.Length) + (shared.Name?.Length ?? 0);
+
+    private bool Collides(NetworkId network, NodeId member) =>
+        !Colliding.IsEmpty && Addresses.NumberOf(state.Tables, Plan!, network, member) is { } number && Colliding.BinarySearch(new(number, member, network)) >= 0;
+
+    private SharedNetwork Describe(NetworkId network, NodeId id, in Member member)
+    {
+        var shared = new SharedNetwork(network, member.Role, member.Tags);
+        if (!selection.IsOfMachine) return shared;
+        shared = shared with { Name = state.Tables.Machines.Names.GetValueOrDefault(new(id, network)) };
+        if (Plan is not { } plan) return shared;
+        var isShown = id == selection.Node ? ShowsOwn(plan.ValueName) : Shows(Scope.Of(network, id), plan.ValueName);
+        return shared with { Plan = plan, Number = isShown ? Addresses.NumberOf(state.Tables, plan, network, id) : null };
+    }
+
     private IEnumerable<NetworkId> NetworksIncluding(NodeId member) => member == selection.Node ? Networks : NetworksWith(member);
 
     // Each page of each stream has its own view, so the usual case allocates nothing.
@@ -118,7 +142,7 @@ internal sealed class PeerView(MembershipState state, PeerSelection selection)
     {
         foreach (var network in Networks)
         {
-            if (Peering.HasRules(state.Tables, network) || state.Tables.IsSuspended(network, selection.Node))
+            if (Peering.HasRules(state.Tables, network) || state.Tables.IsIsolated(network, selection.Node))
                 return ImmutableArray.CreateRange(Networks, static (one, view) => Peering.SightOf(view.State.Tables, one, view.Selection.Node), this);
         }
 
@@ -130,7 +154,7 @@ internal sealed class PeerView(MembershipState state, PeerSelection selection)
     private ValueDeclaration? FindSelected(string name)
     {
         var declaration = selection.Includes(name) ? state.Tables.Values.DeclarationOf(name) : null;
-        return declaration is { Quiet: true } && selection.Names is [PeerSelection.AllValues] ? null : declaration;
+        return declaration is { Quiet: true } && selection.IsOfMachine ? null : declaration;
     }
 
     private Peer? Describe(NodeId id, IEnumerable<NetworkId> shared)
@@ -139,7 +163,7 @@ internal sealed class PeerView(MembershipState state, PeerSelection selection)
         foreach (var network in shared)
         {
             if (id != selection.Node && !Sees(network, id)) continue;
-            if (state.Tables.TryGetMember(network, id, out var member)) networks.Add(new(network, member.Role, member.Tags));
+            if (state.Tables.TryGetMember(network, id, out var member)) networks.Add(Describe(network, id, member));
         }
 
         if (networks.Count == 0 || !state.Tables.TryGetNode(id, out var node)) return null;

@@ -25,6 +25,9 @@ public sealed record JoinKeyAnswer(
     /// <summary>The lifetime of the nodes that the key registers, in seconds; 0 for permanent nodes.</summary>
     public uint NodeLifetimeS { get; init; }
 
+    /// <summary>For admins: the external id of the nodes that the key registers; null for none.</summary>
+    public string? ExternalId { get; init; }
+
     /// <summary>True during the last week of an enrolling key that lasts a month or more and has been used. Replace it before machines are rejected.</summary>
     public bool ExpiresSoon { get; init; }
 }
@@ -85,6 +88,7 @@ public sealed partial class Viewer
                    Enrols = key.Enrols,
                    RequiresApproval = key.RequiresApproval,
                    NodeLifetimeS = key.NodeLifetimeS,
+                   ExternalId = IsAdmin && key.ExternalId.Length > 0 ? key.ExternalId : null,
                    ExpiresSoon = key.ExpiresSoon(_state.ClusterTime),
                },
         ]);

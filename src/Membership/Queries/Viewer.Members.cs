@@ -22,17 +22,19 @@ public sealed partial class Viewer
     /// The position at the end of the previous page. When it names a node that is not a member, the list starts from the beginning, so that no member is
     /// missed.
     /// </param>
-    public QueryResult<Page<MemberAnswer, MemberCursor>> ListNodes(NetworkId id, int? limit = null, MemberCursor? after = null)
+    public QueryResult<Page<MemberAnswer, MemberCursor>> ListNodes(NetworkId id, int? limit = null, MemberCursor? after = null) =>
+        id.IsBackbone ? ListAllNodes(selection: null, limit, after) : ListMembers(id, selection: null, limit, after);
+
+    internal QueryResult<Page<MemberAnswer, MemberCursor>> ListMembers(NetworkId id, NodeSelection? selection, int? limit, MemberCursor? after)
     {
-        if (id.IsBackbone) return ListAllNodes(selection: null, limit, after);
         if (!TrySee(id, out _)) return QueryResult<Page<MemberAnswer, MemberCursor>>.Rejected(Code.NetworkNotFound);
         var page = new PageBuilder<MemberAnswer, MemberCursor>(limit);
-        var (to, heir) = (Ranges.ByJoin(id).To, _state.Tables.HeirOf(id));
-        var manages = CheckManages(id) == Code.Ok;
-        foreach (var (key, node) in _state.Tables.MembersByJoin.Between(new(id, FirstJoinAfter(id, after)), to))
+        var (heir, manages) = (_state.Tables.HeirOf(id), CheckManages(id) == Code.Ok);
+        foreach (var node in CandidatesIn(id, selection, FirstJoinAfter(id, after)))
         {
             if (!_state.Tables.TryGetMember(id, node, heir, out var member)) continue;
-            if (!page.TryAdd(Describe(new(id, node), member, manages), new(NodeId.Nobody, key.JoinRevision))) break;
+            if (selection?.NotSeenSinceMs is { } since && !(_state.IsUnseenSince(node, since) && MaySee(node))) continue;
+            if (!page.TryAdd(Describe(new(id, node), member, manages), new(NodeId.Nobody, member.JoinRevision))) break;
         }
 
         return QueryResult<Page<MemberAnswer, MemberCursor>>.Ok(page.Build());
@@ -102,8 +104,13 @@ public sealed partial class Viewer
         var node = _state.Tables.Nodes.Get(address.Node);
         var end = DateOf(_state.Tables.Ends.EndOf(address.Network, address.Node));
         var isTemporary = _state.Tables.Ends.OwnEndOf(address.Network, address.Node) != ExpiryTables.Never;
-        return new(address, member.Role, member.Tags, node.TaskExec, member.JoinedAt)
+        var answer = new MemberAnswer(address, member.Role, member.Tags, node.TaskExec, member.JoinedAt)
         {
+            Name = ShownName(address, manages),
+            IpAddress = ShownAddress(address),
+            ExternalId = node.ExternalId.Length > 0 && (IsAdmin || Is(address.Node)) ? node.ExternalId : null,
+            LastSeen = _state.LastSeen(address.Node) is { } seen && MaySee(address.Node) ? seen : null,
+            AwaitsSteps = _state.Tables.Machines.AwaitsSteps(address.Network, address.Node),
             ExpiresAt = end,
             IsTemporary = isTemporary,
             IsSuspended = _state.Tables.IsSuspended(address.Network, address.Node),
@@ -113,6 +120,7 @@ public sealed partial class Viewer
             TagsSetBy = manages ? Shown(member.TagsSetter, isSet: !member.Tags.IsEmpty) : null,
             ExpirySetBy = manages ? Shown(member.ExpirySetter, isSet: isTemporary) : null,
         };
+        return manages && (answer.AwaitsApproval || answer.AwaitsSteps) ? WithEnrolment(answer, node) : answer;
     }
 
     // A caller is also shown for an absent setting, because its decision keeps join keys from giving one.
@@ -147,6 +155,7 @@ public sealed partial class Viewer
             ExpiresAt = DateOf(_state.Tables.Ends.EndOf(id)),
             LifetimeS = _state.Tables.Ends.Nodes.TryGetValue(id, out var end) ? end.LifetimeS : 0,
             RenewedAt = _state.RenewedAt(id),
+            LastSeen = _state.LastSeen(id),
             LifetimeSetBy = IsAdmin ? Shown(node.LifetimeSetter, isSet: end.LifetimeS > 0) : null,
             IsSuspended = _state.Tables.IsSuspended(id),
         });
@@ -156,32 +165,43 @@ public sealed partial class Viewer
     /// <param name="selection">Selects nodes. Null selects all nodes, and the result then contains no keys and no external ids.</param>
     /// <param name="limit">The maximum number of items; null for all.</param>
     /// <param name="after">The position at the end of the previous page.</param>
-    /// <remarks>A selection by key or by external id uses an index.</remarks>
+    /// <remarks>A selection by key, external id, name or IP address uses an index.</remarks>
     public QueryResult<Page<MemberAnswer, MemberCursor>> ListAllNodes(NodeSelection? selection, int? limit = null, MemberCursor? after = null)
     {
+        if (selection is { Network.IsBackbone: false }) return ListMembers(selection.Network, selection, limit, after);
         if (!IsAdmin) return QueryResult<Page<MemberAnswer, MemberCursor>>.Rejected(Code.AdminRequired);
+        var matches = selection is null ? null : FindMatches(selection);
         var page = new PageBuilder<MemberAnswer, MemberCursor>(limit);
-        foreach (var (id, node) in CandidatesOf(selection, FirstAfter(after?.Node)))
+        foreach (var (id, node) in CandidatesOf(selection, matches, FirstAfter(after?.Node)))
         {
+            if (matches?.Contains(id) is false || (selection?.NotSeenSinceMs is { } since && !_state.IsUnseenSince(id, since))) continue;
             if (selection?.Selects(node.ExternalId) is false || _state.Tables.Ends.IsExpired(id)) continue;
             if (selection is { LeaseOverdue: true } && !(_state.Tables.Ends.Nodes.TryGetValue(id, out var lease) && _state.IsOverdue(lease))) continue;
             var end = DateOf(_state.Tables.Ends.EndOf(id));
             var answer = new MemberAnswer(new(NetworkId.Backbone, id), Role.None, [], node.TaskExec, node.RegisteredAt) { ExpiresAt = end };
             if (_state.Tables.IsSuspended(id)) answer = answer with { IsSuspended = true, IsNodeSuspended = true };
-            if (selection is not null) answer = answer with { PublicKey = node.PublicKey, ExternalId = node.ExternalId, RenewedAt = _state.RenewedAt(id) };
+            if (selection is not null)
+                answer = answer with { PublicKey = node.PublicKey, ExternalId = node.ExternalId, RenewedAt = _state.RenewedAt(id), LastSeen = _state.LastSeen(id) };
             if (!page.TryAdd(answer, new(id))) break;
         }
 
         return QueryResult<Page<MemberAnswer, MemberCursor>>.Ok(page.Build());
     }
 
-    private IEnumerable<KeyValuePair<NodeId, Node>> CandidatesOf(NodeSelection? selection, NodeId first)
+    private IEnumerable<KeyValuePair<NodeId, Node>> CandidatesOf(NodeSelection? selection, SortedSet<NodeId>? matches, NodeId first)
     {
         var nodes = _state.Tables.Nodes;
         if (selection?.PublicKey is { } key)
         {
             if (_state.Tables.KeyHolders.TryGetValue(key, out var holder) && holder.Node >= first && nodes.TryGetValue(holder.Node, out var node))
                 yield return new(holder.Node, node);
+        }
+        else if (matches is not null)
+        {
+            foreach (var id in matches)
+            {
+                if (id >= first && nodes.TryGetValue(id, out var node)) yield return new(id, node);
+            }
         }
         else if (selection?.ExternalId is { Length: > 0 } externalId)
         {

@@ -88,6 +88,16 @@ public static class SnapshotWriter
             Add(RecordKind.Suspension, t.Suspensions, static (ref w, key, _) => PeerRecordFormat.WriteSuspension(ref w, key));
             Add(RecordKind.Pool, t.Values.Pools, static (ref w, pool, history) => PeerRecordFormat.Write(ref w, pool, history));
             Add(RecordKind.KeptExpiry, t.Joins.KeptExpiries, static (ref w, key, expiry) => RecordFormat.Write(ref w, key, expiry));
+            AddMachines(t.Machines);
+        }
+
+        private void AddMachines(in MachineTables machines)
+        {
+            if (machines.Settings is { } settings) Add(RecordKind.MachineSettings, settings, MachineRecordFormat.Write);
+            Add(RecordKind.Seen, machines.Seen, static (ref w, node, time) => MachineRecordFormat.WriteSeen(ref w, node, time));
+            Add(RecordKind.Claim, machines.Claims, static (ref w, node, hostName) => MachineRecordFormat.WriteClaim(ref w, node, hostName));
+            Add(RecordKind.MemberName, machines.Names, static (ref w, member, name) => MachineRecordFormat.WriteName(ref w, member, name));
+            Add(RecordKind.PendingEnrolment, machines.Pending, static (ref w, member, pending) => MachineRecordFormat.Write(ref w, member, pending));
         }
 
         private void Add<T>(RecordKind kind, T record, Format<T> format)

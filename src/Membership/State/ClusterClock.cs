@@ -49,6 +49,7 @@ internal static class ClusterClock
     {
         ref var c = ref state.Header;
         if (c.StateVersion >= StateVersions.Dates) Leases.Postpone(state, leaderTime - c.Time, after: -1, validUntil: leaderTime);
+        state.ForgetSeenAfter(leaderTime);
 
         // A request that was rejected as too old must stay rejected, because its client assumes that nothing happened.
         c.SessionFloorTime = Math.Max(c.SessionFloorTime, c.SessionTime);

@@ -64,6 +64,8 @@ internal sealed partial class Draft
     {
         Subtract(_hasher.Hash(new MemberKey(network, node), member));
         RemoveValuesOf(Scope.Of(network, node));
+        PutName(new(node, network), name: null);
+        PutPending(new(node, network), pending: null);
         TrySetSuspension(new(node, network), isSuspended: false);
         DropRoleIndex(network, node, member);
         Tables.Members = Tables.Members.Remove(network, node, MemberMap.HasDetails(member), _mark);

@@ -38,6 +38,7 @@ internal sealed partial class Draft
         values.Rows = values.Rows.Set(key, row, _mark);
         Charge(row.Writer, ValueRow.SizeOf(key.Name, row.Bytes.Length));
         if (values.DeclarationOf(key.Name) is { Unique: true }) values.Unique = values.Unique.Set(UniqueKey.Of(key, row.Bytes), key.Place, _mark);
+        if (HolderOf(key, row) is { } holder) IndexNumber(holder);
     }
 
     public void RemoveValue(in ValueKey key, in ValueRow row)
@@ -123,6 +124,7 @@ internal sealed partial class Draft
         ref var values = ref Tables.Values;
         Subtract(_hasher.Hash(key, row));
         Charge(row.Writer, -ValueRow.SizeOf(key.Name, row.Bytes.Length));
+        if (HolderOf(key, row) is { } holder) UnindexNumber(holder);
         if (values.DeclarationOf(key.Name) is not { Unique: true }) return;
         var content = UniqueKey.Of(key, row.Bytes);
         values.Unique = values.Unique.Remove(content, _mark);

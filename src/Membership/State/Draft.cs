@@ -287,6 +287,8 @@ internal sealed partial class Draft
         RemoveFormerKeys(id, before: long.MaxValue);
         RemoveValuesOf(id);
         RemoveRenewalOf(id);
+        PutSeen(id, time: null);
+        PutClaim(id, hostName: null);
         TrySetSuspension(new(id, NetworkId.Backbone), isSuspended: false);
         PutNodeEnd(id, StoredNodeExpiry.None);
         Subtract(_hasher.Hash(id, node));

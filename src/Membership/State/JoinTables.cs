@@ -86,6 +86,9 @@ internal sealed record JoinKeyRow(
     /// <summary>The lifetime of the nodes that the key registers, in seconds; 0 for permanent nodes.</summary>
     public uint NodeLifetimeS { get; init; }
 
+    /// <summary>The external id of the nodes that the key registers; empty for none. Such a key always enrols.</summary>
+    public string ExternalId { get; init; } = "";
+
     /// <summary>The node that had set the network's admin token, if that token created the key; otherwise node 0. Such a key never enrols.</summary>
     public NodeId TokenSetter { get; init; }
 

@@ -7,6 +7,19 @@ internal static class LeaseUse
     public static long? RenewedAt(this MembershipState state, NodeId node) =>
         state.Tables.Ends.Nodes.TryGetValue(node, out var end) && end.RenewedAt > 0 ? end.RenewedAt : null;
 
+    /// <summary>Returns the time of a node's last renewal in Unix ms, with or without a lease; null when none is recorded.</summary>
+    public static long? LastSeen(this MembershipState state, NodeId node) =>
+        state.RenewedAt(node) ?? (state.Tables.Machines.Seen.TryGetValue(node, out var time) ? time : null);
+
+    /// <summary>Returns true when a node has certainly not renewed since a time.</summary>
+    /// <remarks>One without a recorded renewal counts from its registration or from the upgrade, so that a cleanup job cannot take a running machine.</remarks>
+    public static bool IsUnseenSince(this MembershipState state, NodeId node, long time)
+    {
+        if (state.LastSeen(node) is { } seen) return seen < time;
+        if (state.Version < StateVersions.Machines) return false;
+        return state.Tables.Machines.Seen.GetValueOrDefault(NodeId.Nobody) < time && state.Tables.Nodes.Get(node).RegisteredAt < time;
+    }
+
     /// <summary>Counts the live leases, and those among them that are past half their lifetime. It reads every node that has an expiry.</summary>
     /// <remarks>Time in which leases were paused does not count.</remarks>
     public static (int All, int Overdue) CountLeases(this MembershipState state)

@@ -29,8 +29,17 @@ internal static class Numbers
         return released.First(number => number >= first && number <= last && taken(number + 1L) == taken(number));
     }
 
-    // A binary search finds the first gap without reading the numbers before it.
-    private static uint? FindFirstFree(TakenBelow taken, uint from, uint to)
+    /// <summary>Returns the number after the last allocated one, from which a search starts.</summary>
+    /// <remarks>If that was from another range, a start at the first number would prefer the numbers that were released.</remarks>
+    public static uint StartAfter(PoolHistory? history, uint first, uint last)
+    {
+        if (history is null || history.Last == last) return first;
+        if (history.Last >= first && history.Last < last) return history.Last + 1;
+        return first + (uint)(history.Last % (last - first + 1L));
+    }
+
+    /// <summary>Returns the first gap, by a binary search that does not read the numbers before it; null for none.</summary>
+    public static uint? FindFirstFree(TakenBelow taken, uint from, uint to)
     {
         var before = taken(from);
         if (taken(from + 1L) == before) return from;

@@ -17,6 +17,13 @@ internal static class RecordBytes
     public const int Renewal = 120;
     public const int Suspension = 16;
     public const int Reader = 1_000;
+    public const int MachineSettings = 400;
+    public const int Claim = 24;
+    public const int MemberName = 64;
+    public const int PendingEnrolment = 100;
+
+    /// <summary>A node's size includes its last seen time, so that a renewal never grows the state.</summary>
+    public const int Seen = 0;
 
     /// <summary>The size of an idempotency key, and of each further unit of <see cref="KeyedOutcome.Weight"/>.</summary>
     public const int IdempotencyKey = 400;
@@ -50,7 +57,7 @@ internal static class RecordBytes
 
     public static int Of(in ValueRow row) => 128 + row.Bytes.Length;
 
-    public static int Of(JoinKeyRow key) => 250 + Of(key.Label) + Of(key.Tags);
+    public static int Of(JoinKeyRow key) => 250 + Of(key.Label) + Of(key.Tags) + Of(key.ExternalId);
 
     public static int Of(Removal removal) => 220 + Of(removal.Keys);
 

@@ -67,6 +67,7 @@ internal static partial class RecordFormat
     {
         var fields = key switch
         {
+            { ExternalId.Length: > 0 } => 17,
             { RequiresApproval: true } => 16,
             { TokenSetter.IsNobody: false } => 15,
             { Enrols: true } => 14,
@@ -88,22 +89,24 @@ internal static partial class RecordFormat
         w.Write(key.MemberLifetimeS);
         if (fields > 13) w.Write(key.NodeLifetimeS);
         if (fields > 14) w.Write(key.TokenSetter);
-        if (fields > 15) w.Write(true);
+        if (fields > 15) w.Write(key.RequiresApproval);
+        if (fields > 16) w.Write(key.ExternalId);
     }
 
     public static (JoinKeyName Name, JoinKeyRow Key) ReadJoinKey(ref FieldReader r, Limits limits)
     {
-        var fields = r.ReadArrayHeader(16) is >= 13 and var count ? count : throw new FormatViolationException("wrong number of fields");
+        var fields = r.ReadArrayHeader(17) is >= 13 and var count ? count : throw new FormatViolationException("wrong number of fields");
         return (
             new(r.ReadNetworkId(), r.ReadUInt32()),
             new(
                 new(r.ReadSalt(), r.ReadTokenMac()), r.ReadText(), r.ReadNodeId(), r.ReadTime(), r.ReadUInt64(), ReadEnd(ref r), r.ReadUInt32(), r.ReadUInt32(),
                 r.ReadTexts(limits.TagsMax), r.ReadUInt32())
             {
-                Enrols = fields is 14 or 16,
+                Enrols = fields is 14 or >= 16,
                 NodeLifetimeS = fields > 13 ? r.ReadUInt32() : 0,
                 TokenSetter = fields > 14 ? r.ReadNodeId() : default,
                 RequiresApproval = fields > 15 && r.ReadBoolean(),
+                ExternalId = fields > 16 ? r.ReadText() : "",
             });
     }
 

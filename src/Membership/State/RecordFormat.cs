@@ -339,4 +339,9 @@ internal enum RecordKind : byte
     Suspension = 25,
     Pool = 26,
     KeptExpiry = 27,
+    MachineSettings = 28,
+    Seen = 29,
+    Claim = 30,
+    MemberName = 31,
+    PendingEnrolment = 32,
 }

@@ -183,6 +183,41 @@ internal sealed class RecordHasher
         return new(End(ref writer), RecordBytes.Reader);
     }
 
+    public RecordMeasure Hash(MachineSettings settings)
+    {
+        var writer = Begin(RecordKind.MachineSettings);
+        MachineRecordFormat.Write(ref writer, settings);
+        return new(End(ref writer), RecordBytes.MachineSettings);
+    }
+
+    public RecordMeasure HashSeen(NodeId node, long time)
+    {
+        var writer = Begin(RecordKind.Seen);
+        MachineRecordFormat.WriteSeen(ref writer, node, time);
+        return new(End(ref writer), RecordBytes.Seen);
+    }
+
+    public RecordMeasure HashClaim(NodeId node, string hostName)
+    {
+        var writer = Begin(RecordKind.Claim);
+        MachineRecordFormat.WriteClaim(ref writer, node, hostName);
+        return new(End(ref writer), RecordBytes.Claim + RecordBytes.Of(hostName));
+    }
+
+    public RecordMeasure HashName(NodeNetworkKey member, string name)
+    {
+        var writer = Begin(RecordKind.MemberName);
+        MachineRecordFormat.WriteName(ref writer, member, name);
+        return new(End(ref writer), RecordBytes.MemberName + RecordBytes.Of(name));
+    }
+
+    public RecordMeasure Hash(NodeNetworkKey member, PendingEnrolment pending)
+    {
+        var writer = Begin(RecordKind.PendingEnrolment);
+        MachineRecordFormat.Write(ref writer, member, pending);
+        return new(End(ref writer), RecordBytes.PendingEnrolment + RecordBytes.Of(pending.Key.Label));
+    }
+
     public UInt128 HashValueEvent(ReadOnlySpan<byte> encoded)
     {
         var writer = Begin(RecordKind.ValueEvent);

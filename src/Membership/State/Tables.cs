@@ -41,6 +41,8 @@ internal struct Tables
 
     public JoinTables Joins;
 
+    public MachineTables Machines;
+
     /// <summary>The readers, ordered by id. The array never changes in place.</summary>
     public ImmutableArray<ListedReader> Readers
     {

@@ -117,6 +117,18 @@ internal sealed record PeerStatus
     /// <summary>What is wrong with a certificate file or a token file, and how to fix it; null for nothing, or when not reported.</summary>
     public string? FileProblem { get; init; }
 
+    /// <summary>The <see cref="MachineReport.Range"/> of the host's machine routes; null without them, or when not reported.</summary>
+    public string? AddressRange { get; init; }
+
+    /// <summary>The <see cref="MachineReport.ValueName"/> of these routes.</summary>
+    public string? AddressValue { get; init; }
+
+    /// <summary>True when these routes have enrolment steps.</summary>
+    public bool HasEnrolmentSteps { get; init; }
+
+    /// <summary>The <see cref="MachineReport.Advice"/> of these routes.</summary>
+    public string? AddressAdvice { get; init; }
+
     /// <summary>
     /// The urgency of the renewal: <c>soon</c> or <c>urgent</c>. Null when the certificate of <see cref="CertificateUntil"/> does not have to be renewed yet.
     /// </summary>
@@ -222,7 +234,11 @@ internal sealed record PeerStatus
         .With("BrokenInvariants", OptionalText, s => s.BrokenInvariants, (s, value) => s with { BrokenInvariants = value })
         .With("Jobs", Optional(ArrayOf(Text)), s => s.Jobs, (s, value) => s with { Jobs = value })
         .With("HasUnusableTokens", Flag, s => s.HasUnusableTokens, (s, value) => s with { HasUnusableTokens = value })
-        .With("FileProblem", OptionalText, s => s.FileProblem, (s, value) => s with { FileProblem = value });
+        .With("FileProblem", OptionalText, s => s.FileProblem, (s, value) => s with { FileProblem = value })
+        .With("AddressRange", OptionalText, s => s.AddressRange, (s, value) => s with { AddressRange = value })
+        .With("AddressValue", OptionalText, s => s.AddressValue, (s, value) => s with { AddressValue = value })
+        .With("HasEnrolmentSteps", Flag, s => s.HasEnrolmentSteps, (s, value) => s with { HasEnrolmentSteps = value })
+        .With("AddressAdvice", OptionalText, s => s.AddressAdvice, (s, value) => s with { AddressAdvice = value });
 
     /// <summary>The wire format.</summary>
     public static readonly PeerValue<PeerStatus> Format = Members.Build(FindProblem);

@@ -34,6 +34,8 @@ internal static class Admission
         if (c.StateVersion == 11) Version11Expiry.RevokeTokens(c, network.Id, id);
         if (c.StateVersion >= StateVersions.Guests) SetStanding(c, network.Id, id, node.PublicKey, requiresApproval);
         if (keyId is null) KeptExpiries.Forget(c.State, network.Id, id);
+        else Activation.NoteKey(c, new(network.Id, keyId.Value), id);
+        Activation.Run(c, network.Id, id);
         if (!network.JoinRule.HasInvites()) return;
         InviteRemoval.Remove(c, id, network.Id, InviteRevokeCause.Joined);
         JoinRequestRemoval.Remove(c, network.Id, id, JoinRequestCause.Joined);

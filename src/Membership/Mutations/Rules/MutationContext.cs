@@ -10,7 +10,8 @@ internal sealed class MutationContext(Draft state)
     private readonly List<Event> _own = [];
     private readonly List<(NetworkId Network, NodeId Target, Event Event)> _removedInvites = [];
     private readonly List<OwnerChanged> _ownerChanges = [];
-    private readonly List<(Event Event, string ActorRole)> _ordered = [];
+    private readonly List<(Event Event, Actor Actor, string ActorRole)> _ordered = [];
+    private Actor _shownActor;
 
     public Draft State { get; } = state;
 
@@ -84,10 +85,17 @@ internal sealed class MutationContext(Draft state)
             ActorKind.Node => "node",
             _ => "key",
         };
+        _shownActor = Actor;
         Results = default;
         _own.Clear();
         _removedInvites.Clear();
         _ownerChanges.Clear();
+    }
+
+    /// <summary>Names a key as the actor of this step's events, if an admin has sent the step for it. The step keeps the admin's permissions.</summary>
+    public void AttributeTo(PublicKey key)
+    {
+        if (Actor.IsAdmin) (_shownActor, ActorRole) = (Actor.ForKey(key), "key");
     }
 
     /// <summary>Emits an event of the mutation itself.</summary>
@@ -102,7 +110,7 @@ internal sealed class MutationContext(Draft state)
     public void EmitOwnerChanged(OwnerChanged e) => _ownerChanges.Add(e);
 
     /// <summary>Returns all events in the order of reference/events.md. The list is valid until the next mutation begins.</summary>
-    public ReadOnlySpan<(Event Event, string ActorRole)> EventsInOrder()
+    public ReadOnlySpan<(Event Event, Actor Actor, string ActorRole)> EventsInOrder()
     {
         OrderEvents();
         return CollectionsMarshal.AsSpan(_ordered);
@@ -113,8 +121,8 @@ internal sealed class MutationContext(Draft state)
         CollectionsMarshal.AsSpan(_removedInvites).Sort(static (a, b) =>
             a.Network != b.Network ? a.Network.CompareTo(b.Network) : a.Target.CompareTo(b.Target));
         CollectionsMarshal.AsSpan(_ownerChanges).Sort(static (a, b) => a.Network.CompareTo(b.Network));
-        foreach (var e in _own) _ordered.Add((e, ActorRole));
-        foreach (var (_, _, e) in _removedInvites) _ordered.Add((e, ActorRole));
-        foreach (var e in _ownerChanges) _ordered.Add((e, ActorRole));
+        foreach (var e in _own) _ordered.Add((e, _shownActor, ActorRole));
+        foreach (var (_, _, e) in _removedInvites) _ordered.Add((e, _shownActor, ActorRole));
+        foreach (var e in _ownerChanges) _ordered.Add((e, _shownActor, ActorRole));
     }
 }

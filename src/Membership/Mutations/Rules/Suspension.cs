@@ -14,6 +14,7 @@ internal static class Suspension
         if (member.AwaitsApproval) Removals.NoteDecision(c.State, network, node);
         c.State.ChangeMember(network, node, member with { AwaitsApproval = false });
         c.Emit(new MemberSuspensionSet(network, node, isSuspended));
+        Activation.Run(c, network, node);
     }
 
     /// <summary>Suspends a new member until a manager decides about it.</summary>
