@@ -17,7 +17,7 @@ internal static class WireGuard
     private const string Key = "wireguard.key";
     private const string Endpoint = "wireguard.endpoint";
 
-    // A member's number is its place in 100.64.0.0/10. An admin moves a machine by setting another number.
+    // The registry keeps each member's address in this value. An admin moves a machine by setting it to another address.
     private const string Number = "wireguard.number";
 
     private static readonly string[] Values = [Key, Endpoint, Number];
@@ -38,8 +38,9 @@ internal static class WireGuard
     {
         foreach (var (shared, membership) in peer.Networks.Zip(json["networks"]!.AsArray()))
         {
-            membership!["config"] = Render(peer, shared.Network);
-            membership["addresses"] = InterfaceAddressesOf(peer, shared.Network);
+            var ipv4 = (string?)membership!["address"];
+            membership["config"] = Render(peer, shared.Network, ipv4);
+            membership["addresses"] = new JsonArray([.. AddressesOf(shared.Network, peer.Node, "/96", ipv4, "/10")]);
         }
     }
 
@@ -58,8 +59,13 @@ internal static class WireGuard
         return Results.NoContent();
     }
 
-    private static async Task<string> ConfigureAsync(NetworkId network, ClaimsPrincipal user, IMembership membership, CancellationToken cancel) =>
-        string.Concat((await membership.As(user.GetActor()).GetPeersAsync(Select(network, user), cancel: cancel)).Require().Select(Render));
+    private static async Task<string> ConfigureAsync(NetworkId network, ClaimsPrincipal user, IMembership membership, CancellationToken cancel)
+    {
+        var machine = membership.As(user.GetActor());
+        var peers = (await machine.GetPeersAsync(Select(network, user), cancel: cancel)).Require();
+        var members = await machine.EnumerateNodesAsync(network, cancel: cancel).ToDictionaryAsync(member => member.Node, cancellationToken: cancel);
+        return string.Concat(peers.Select(peer => Render(peer, network, members.GetValueOrDefault(peer.Node)?.IpAddress)));
+    }
 
     // Each event has the whole configuration. When the node loses its access, the last event is empty. A waiting stream keeps no configuration.
     private static async Task FollowAsync(NetworkId network, HttpContext http, IMembership membership, IHostApplicationLifetime host)
@@ -87,23 +93,17 @@ internal static class WireGuard
 
     private static PeerSelection Select(NetworkId network, ClaimsPrincipal user) => new(user.GetNode()) { Network = network, Values = [.. Values] };
 
-    private static string Render(Peer peer) => Render(peer, peer.Networks[0].Network);
-
-    private static string Render(Peer peer, NetworkId network)
+    private static string Render(Peer peer, NetworkId network, string? ipv4)
     {
         if (peer.ValueOf(Key) is not { } key) return "";
-        return $"[Peer]\nPublicKey = {key}\nEndpoint = {peer.ValueOf(Endpoint)}\nAllowedIPs = {string.Join(", ", AddressesOf(peer, network, "/128", "/32"))}\n";
+        var allowed = string.Join(", ", AddressesOf(network, peer.Node, "/128", ipv4, "/32"));
+        return $"[Peer]\nPublicKey = {key}\nEndpoint = {peer.ValueOf(Endpoint)}\nAllowedIPs = {allowed}\n";
     }
 
-    private static JsonArray InterfaceAddressesOf(Peer peer, NetworkId network) => new([.. AddressesOf(peer, network, "/96", "/10")]);
-
-    private static IEnumerable<string> AddressesOf(Peer peer, NetworkId network, string ipv6Length, string ipv4Length)
+    private static IEnumerable<string> AddressesOf(NetworkId network, NodeId node, string ipv6Length, string? ipv4, string ipv4Length)
     {
-        yield return IPv6Of(network, peer.Node) + ipv6Length;
-
-        // An admin can set any content, including a number outside the range.
-        if (peer.ValueOf(Number, network)?.AsNumber() is >= 1 and <= (1 << 22) - 2 and var number)
-            yield return $"100.{64 + (number >> 16)}.{(number >> 8) & 0xff}.{number & 0xff}{ipv4Length}";
+        yield return IPv6Of(network, node) + ipv6Length;
+        if (ipv4 is not null) yield return ipv4 + ipv4Length;
     }
 
     // The registry never gives out a node id twice, so these addresses need no allocation.

@@ -15,15 +15,17 @@ internal sealed record Mesh(NodeId Node, string[] Addresses, string[] Peers)
     {
         if (state.Node is not { } node) return null;
 
-        // The IPv4 addresses of networks overlap, so the interface serves only the network of the latest join key.
-        var network = state.Enrolment?.GetProperty("network").GetUInt16() ?? state.Networks.FirstOrDefault()?.Network.Value;
         var addresses = state.Self is { } self ? Read(self, "addresses").SelectMany(list => list.EnumerateArray()) : [];
-        var peers = state.Peers.Values.SelectMany(peer => Read(peer, "config"));
-        return new(node, [.. addresses.Select(address => address.GetString()!)], [.. peers.Select(config => config.GetString()!)]);
-
-        IEnumerable<JsonElement> Read(JsonElement machine, string name) =>
-            from membership in machine.GetProperty("networks").EnumerateArray()
-            where membership.GetProperty("network").GetUInt16() == network
-            select membership.GetProperty(name);
+        return new(node, [.. addresses.Select(address => address.GetString()!).Distinct()], [.. state.Peers.Values.Select(Configure)]);
     }
+
+    // A peer in several of the machine's networks needs one section, with its addresses in all of them.
+    private static string Configure(JsonElement peer)
+    {
+        var lines = Read(peer, "config").SelectMany(config => config.GetString()!.Split('\n', StringSplitOptions.RemoveEmptyEntries));
+        return string.Concat(lines.Distinct().Select(line => line + '\n'));
+    }
+
+    private static IEnumerable<JsonElement> Read(JsonElement machine, string name) =>
+        machine.GetProperty("networks").EnumerateArray().Select(membership => membership.GetProperty(name));
 }

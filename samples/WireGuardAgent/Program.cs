@@ -17,6 +17,7 @@ await using var client = new MachineClient(machine.Folder, new()
     JoinKey = joinKey,
     Cluster = cluster,
 });
+Console.WriteLine($"Fingerprint: {client.PublicKey.Fingerprint}");
 machine.Remember(Mesh.Of(client.Current));
 client.Publish("me/tunnel", new JsonObject { ["key"] = machine.TunnelPublicKey, ["endpoint"] = endpoint });
 

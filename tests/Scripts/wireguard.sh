@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Three machines in network namespaces enrol with one key at the sample WebApplication, and reach each other through WireGuard.
 # Then peer rules make them two laptops and a server. One laptop is suspended, resumed, moved to another address, and kicked.
+# It then joins a second tenant's network, and so does machine 0, which must reach the right peer in each.
 # Machine 0 first publishes an address at which it is not reachable, as behind NAT. Its peers must keep the endpoint that they have learned.
 # Usage: tests/Scripts/wireguard.sh FOLDER-OF-THE-PUBLISHED-APPLICATION AGENT. Where the test cannot run, it prints the reason and exits with 77.
 set -eu -o pipefail
@@ -112,7 +113,7 @@ await "the resumed laptop reaches the server" reaches_ipv4 2 1
 has_ipv4 2 "$before" || { echo "The resumed laptop has the address $(ipv4_of 2) instead of $before."; exit 1; }
 echo "The suspended laptop has lost its tunnel, and has the same address after it was resumed."
 
-admin set_value "\"network_id\":1,\"node_id\":$(node_of 2),\"name\":\"wireguard.number\",\"text\":\"300\"" >/dev/null
+admin set_value "\"network_id\":1,\"node_id\":$(node_of 2),\"name\":\"wireguard.number\",\"text\":\"100.64.1.44\"" >/dev/null
 await "the laptop has only its new address" has_ipv4 2 100.64.1.44
 await "the server reaches the new address" reaches_ipv4 1 2
 echo "The laptop and the server have followed the move to 100.64.1.44."
@@ -129,6 +130,21 @@ for m in 0 1; do
   await "machine $m still reaches the other one" reaches $m $((1 - m))
 done
 echo "The kicked machine has lost its tunnels, and the others have kept theirs."
+
+# Each network would give its first machine the same address, if it counted for itself.
+admin create_network '"name":"shop","enterprise":true,"join_rule":"invite"' >/dev/null
+for m in 2 0; do admin set_member "\"network_id\":2,\"target_node_id\":$(node_of $m),\"role\":\"member\"" >/dev/null; done
+await "machine 0 has a peer in each network" has_peers 0 2
+await "machine 2 has its new peer" has_peers 2 1
+[ "$(for m in "${machines[@]}"; do ipv4_of $m; done | sort -u | wc -l)" = 3 ] || { echo "The machines don't have one address each."; exit 1; }
+for m in 1 2; do
+  await "machine 0 reaches machine $m" reaches_ipv4 0 $m
+  on $m tee /proc/sys/net/ipv4/icmp_echo_ignore_all <<<1 >/dev/null
+  cut_off 0 $m
+  on $m tee /proc/sys/net/ipv4/icmp_echo_ignore_all <<<0 >/dev/null
+done
+cut_off 1 2
+echo "Machine 0 at $(ipv4_of 0) reaches $(ipv4_of 1) in one network and $(ipv4_of 2) in the other. Only that peer replies, and they don't reach each other."
 
 # Machine 0 moves, and sends no packet from which machine 1 could learn that.
 echo 192.0.2.20:51820 >endpoint0

@@ -107,10 +107,11 @@ public sealed class MachineClient : IAsyncDisposable
     /// <exception cref="ObjectDisposedException">The key was disposed.</exception>
     public byte[] Sign(ReadOnlySpan<byte> data) => _keys.Current.Sign(data);
 
-    /// <summary>Logs out: drops the peers at once, and deletes the node with all its memberships. The client then stays idle.</summary>
+    /// <summary>Logs out: drops the peers at once, and deletes the node with all its memberships.</summary>
     /// <remarks>
-    /// With a folder, the logout outlasts a restart, until the agent has another join key or the file <c>node.left</c> is deleted. After a timeout or a
-    /// cancellation, the client keeps trying in the background. The host needs <c>MapMembershipMachines</c>.
+    /// With a folder, the logout outlasts a restart, until the agent has another join key or the file <c>node.left</c> is deleted. An agent without
+    /// a join key returns when the host admits it again. After a timeout or a cancellation, the client keeps trying in the background.
+    /// The host needs <c>MapMembershipMachines</c>.
     /// </remarks>
     /// <param name="cancel">Ends the wait, but not the logout.</param>
     /// <exception cref="MembershipRequestException">The machine is suspended, and so stays a member.</exception>

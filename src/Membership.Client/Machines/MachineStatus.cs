@@ -18,6 +18,6 @@ public enum MachineStatus
     /// <summary>The machine has dropped its peers to log out, but no host has confirmed that yet.</summary>
     Leaving,
 
-    /// <summary>The machine has logged out. The client sends nothing more.</summary>
+    /// <summary>The machine has logged out. With a join key it stays out, and without one it returns if the host admits it again.</summary>
     Left,
 }

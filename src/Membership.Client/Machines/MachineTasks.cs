@@ -1,3 +1,5 @@
+using Membership.Protocol.Requests;
+
 namespace Membership.Client;
 
 /// <summary>The background tasks of a <see cref="MachineClient"/>.</summary>
@@ -12,6 +14,7 @@ internal sealed class MachineTasks
     private static readonly TimeSpan ShortestLifetime = TimeSpan.FromSeconds(Limits.Production.EphemeralLifetimeMinS);
     private static readonly TimeSpan AwayMax = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan IntervalWithoutAddress = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan SignInPauseMin = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan SaveIntervalMin = TimeSpan.FromSeconds(1);
 
     // A host accepts a signature for two minutes, and the machine's clock may be one minute ahead.
@@ -46,6 +49,7 @@ internal sealed class MachineTasks
         _retries.RepeatAsync("Sending the host name", HasNode, ClaimAsync),
         _retries.RepeatAsync("Returning to the preferred host", HasNode, ReturnHomeAsync),
         _retries.RepeatAsync(LoggingOut, static now => now.IsLoggedOut, LeaveAsync),
+        _options.JoinKey is null ? _retries.RepeatAsync("Waiting for a sign-in", static _ => false, AwaitReadmissionAsync) : Task.CompletedTask,
         _folder is null ? Task.CompletedTask : _retries.RepeatAsync(Rotating, HasNode, RotateAsync),
         _folder is null ? Task.CompletedTask : _retries.RepeatAsync("Saving the state", static _ => true, SaveAsync));
 
@@ -187,6 +191,23 @@ internal sealed class MachineTasks
         var staysOut = _folder?.FinishLogout(_options.JoinKey) ?? true;
         _stage.Update(next => next.LogoutEnded(staysOut ? MachineStatus.Left : MachineStatus.Joining));
         succeeded();
+    }
+
+    // Only the host can bring back a machine without a join key, so a second sign-in needs no restart of the agent.
+    private async Task AwaitReadmissionAsync(Action succeeded)
+    {
+        await _stage.WaitAsync(static next => next.State.Status is MachineStatus.Left, _stop).ConfigureAwait(false);
+        var backOff = new BackOff(SignInPauseMin, Retries.SignInPauseMax, Time);
+        Task renewal;
+        do
+        {
+            await backOff.PauseAsync(_stop);
+            _stop.ThrowIfCancellationRequested();
+            renewal = _routes.RenewAsync(new(_keys.Current, new()), _stop);
+            await renewal.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+        while (!renewal.IsCompletedSuccessfully);
+        _stage.Update(static next => next.LogoutEnded(MachineStatus.Joining));
     }
 
     // A change of the cursor alone, as on an idle stream, is not saved. At worst, resuming from an older cursor downloads the whole peer list again.

@@ -6,15 +6,17 @@ namespace Membership.Client;
 /// <summary>Runs the background tasks of a <see cref="MachineClient"/>. Each retries on its own, so that a rejected one cannot hold up the others.</summary>
 internal sealed partial class Retries(MachineClientOptions options, Watched<MachineStage> stage, CancellationToken stop)
 {
+    /// <summary>The longest pause of a machine without a join key. A person who has just signed in to admit it may be waiting.</summary>
+    public static readonly TimeSpan SignInPauseMax = TimeSpan.FromSeconds(30);
+
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(8);
 
     // Caps Retry-After, because a proxy's maintenance page may ask for hours.
     private static readonly TimeSpan RetryAfterMax = TimeSpan.FromMinutes(1);
 
-    // Kicked machines keep running, and must not load the hosts more than members do. Without a join key the pause is shorter, because a person who has just
-    // signed in to admit the machine may be waiting.
-    private TimeSpan DeniedPauseMax => options.JoinKey is null ? TimeSpan.FromSeconds(30) : TimeSpan.FromMinutes(3);
+    // Kicked machines keep running, and must not load the hosts more than members do.
+    private TimeSpan DeniedPauseMax => options.JoinKey is null ? SignInPauseMax : TimeSpan.FromMinutes(3);
 
     [LoggerMessage(401, LogLevel.Warning, "The join key was rejected. The machine stays a member on its former terms: {Problem}")]
     public static partial void LogRejectedKey(ILogger logger, string problem);

@@ -37,7 +37,7 @@ internal sealed record MachinePlan(IReadOnlyList<string> Hosts, IPNetwork? Addre
         Hosts.Select(host => new Uri($"http://{host}").IdnHost).Distinct().Where(name => !certificate.MatchesHostname(name));
 
     /// <summary>Reports the range from the replica's start on. The routes are mapped later, and the other hosts must not agree without this one.</summary>
-    public void Announce(IServiceProvider program) => program.GetRequiredService<MachineHost>().Describe = new HostOptions(Options).Describe;
+    public void Announce(IServiceProvider program) => program.GetRequiredService<MachineHost>().Add(new HostOptions(Options).Describe);
 
     /// <summary>Adds node signatures to the services of the web server.</summary>
     /// <param name="web">The services of the web server.</param>

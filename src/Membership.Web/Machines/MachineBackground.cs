@@ -6,7 +6,7 @@ using Membership.State;
 namespace Membership.Web.Machines;
 
 /// <summary>The work of the machine routes that no request starts: storing their settings, and running the enrolment steps after an approval.</summary>
-/// <remarks>Without enrolment steps, it ends once the range is stored. Its pauses use the system clock, so that a test's stopped clock cannot block it.</remarks>
+/// <remarks>Its pauses use the system clock, so that a test's stopped clock cannot block it.</remarks>
 internal sealed class MachineBackground(IServiceProvider services, Lazy<MembershipReplica> replica, SettingsWriter settings, EnrolmentSteps? steps)
 {
     private static readonly TimeSpan IdleMax = TimeSpan.FromSeconds(5);
@@ -16,14 +16,13 @@ internal sealed class MachineBackground(IServiceProvider services, Lazy<Membersh
 
     private readonly Channel<bool> _wakes = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
     private volatile bool _hasVersion;
-    private bool _isAgreed;
 
     public async Task RunAsync(CancellationToken stop)
     {
         replica.Value.Applied += WakeFor;
         try
         {
-            while (!stop.IsCancellationRequested && (!_isAgreed || steps is not null))
+            while (!stop.IsCancellationRequested)
             {
                 await TryWorkAsync(stop);
                 using var idle = CancellationTokenSource.CreateLinkedTokenSource(stop);
@@ -50,9 +49,9 @@ internal sealed class MachineBackground(IServiceProvider services, Lazy<Membersh
     {
         try
         {
-            if (!replica.Value.IsStarted || !(_hasVersion = replica.Value.Status.StateVersion >= StateVersions.Machines)) return;
-            if (!_isAgreed || !replica.Value.Read(settings, static (state, of) => of.IsUsable(state)))
-                _isAgreed = await settings.WriteAsync(onlyIfUnusable: false, stop);
+            _hasVersion = replica.Value.IsStarted && replica.Value.Read(0, static (state, _) => state.Version) >= StateVersions.Machines;
+            if (!_hasVersion) return;
+            await settings.UpdateAsync(stop);
             if (steps?.FindDue() is null or []) return;
             if (replica.Value.Status.Role != ReplicaRole.Leader) await Task.Delay(FollowerPause, stop);
             await steps.RunDueAsync(services, stop);

@@ -47,9 +47,11 @@ internal sealed class MachineEndpoint
         Rendering = new(render, version) { RenderSelf = render, HostPlan = _host.OwnPlan };
 
         // Creating the replica here would report its invalid options before the host runs.
-        (services.GetService<MachineHost>() ?? Replica.MachineHost).Describe = _host.Describe;
+        var reporter = services.GetService<MachineHost>() ?? Replica.MachineHost;
         var lifetime = services.GetRequiredService<IHostApplicationLifetime>();
         var background = new MachineBackground(services, _replica, _settings, _steps);
+        reporter.Add(_host.Describe);
+        lifetime.ApplicationStopped.Register(() => reporter.Remove(_host.Describe));
         lifetime.ApplicationStarted.Register(() => _ = background.RunAsync(lifetime.ApplicationStopping));
     }
 
@@ -61,9 +63,10 @@ internal sealed class MachineEndpoint
     {
         try
         {
-            // State version 14 cannot remember that the steps have run, so they run at each enrolment.
-            machine.SendsHostName = await _settings.RequireAsync(machine.HttpContext.RequestAborted);
-            var enrolled = await (machine.SendsHostName && _steps is not null ? _steps.EnrolAsync(machine) : machine.EnrolAsync(_addSteps));
+            // State version 14 stores no host name, and cannot remember that the steps have run. There they run at each enrolment.
+            var isUpgraded = await _settings.RequireAsync(machine.HttpContext.RequestAborted);
+            machine.SendsHostName = isUpgraded;
+            var enrolled = await (isUpgraded && _steps is not null ? _steps.EnrolAsync(machine) : machine.EnrolAsync(_addSteps));
             var allocated = await AllocateAsync(machine.HttpContext, enrolled.Node);
             var address = Report(enrolled.Network, enrolled.Node, isNew: !enrolled.Existing && allocated == 0);
 

@@ -96,11 +96,11 @@ public sealed class MachineStageTests
     [Theory]
     [InlineData(true, Suspended, WithoutAddress)]
     [InlineData(true, Active, Active, WithoutAddress)]
-    [InlineData(false, Active, WithoutAddress)]
+    [InlineData(true, Active, WithoutAddress)]
     [InlineData(false, Suspended, Active)]
     [InlineData(false, Active, Active, Suspended + WithoutAddress)]
     [InlineData(false, Suspended, WithoutAddress + ""","address":"10.0.0.1" """)]
-    public void Only_a_newly_active_membership_without_an_address_asks_for_a_renewal(bool renews, string before, params string[] after) =>
+    public void Only_a_membership_that_newly_lacks_an_address_asks_for_a_renewal(bool renews, string before, params string[] after) =>
         Assert.Equal(renews, Member.Listed(List(before), Cluster).Listed(List(after), Cluster).RenewedAt is null);
 
     [Fact]

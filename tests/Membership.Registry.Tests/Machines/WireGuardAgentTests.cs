@@ -25,14 +25,14 @@ public sealed class WireGuardAgentTests
     }
 
     [Fact]
-    public void An_interface_gets_only_the_peers_of_the_latest_enrolments_network()
+    public void A_peer_in_two_networks_gets_one_section_with_all_its_addresses()
     {
         var state = MachineState.FromJson("""
-            {"node":2,"enrolment":{"node":2,"network":7},"peers":{
-                "3":{"networks":[{"network":1,"config":"3 in 1"},{"network":7,"config":"3 in 7"}]},
-                "4":{"networks":[{"network":1,"config":"4 in 1"}]}}}
+            {"node":2,"peers":{
+                "3":{"networks":[{"config":"[Peer]\nPublicKey = 3\nAllowedIPs = a\n"},{"config":"[Peer]\nPublicKey = 3\nAllowedIPs = b\n"}]},
+                "4":{"networks":[{"config":""}]}}}
             """);
 
-        Assert.Equal(["3 in 7"], Mesh.Of(state)!.Peers);
+        Assert.Equal(["[Peer]\nPublicKey = 3\nAllowedIPs = a\nAllowedIPs = b\n", ""], Mesh.Of(state)!.Peers);
     }
 }
