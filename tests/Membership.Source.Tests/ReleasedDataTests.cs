@@ -30,6 +30,7 @@ public sealed class ReleasedDataTests
         ["1.0.0/folders.tar.br"] = "84c49dcd11e11530a9f812738144af844e589be4a267001a6164fac4d8e621d8",
         ["1.1.0/folders.tar.br"] = "bd95de6e83fc1e8f2e144adda9d103e87ed29e486511abb7d55c998d5d1c67cb",
         ["2.0.0/commands.txt"] = "319302a0d89db486143f6111f246e7031be156b012898b0c46928f56ad3b7577",
+        ["2.0.0/fleet.backup"] = "8952d945e678b52c2d93bcf6c6f5c5b48f02ef89e99b471192d9251669287d54",
         ["2.0.0/folders.tar.br"] = "f9967b4ef6640edcb06c248a8ceb8f009a3299d13156803b1a74fb4352845186",
         ["2.0.0/proposal-hashes.txt"] = "39d06b7c1440c08aebed98cd81c017f43c305d9e9ebbdb918ec0b4a9877df398",
     };

@@ -174,6 +174,16 @@ internal class ReplicaSet : IAsyncDisposable
         await ReadyAsync().ConfigureAwait(false);
     }
 
+    /// <summary>Returns when the running voters follow a leader, and have the newest state version that all of them allow.</summary>
+    public Task ReadyAsync()
+    {
+        var version = Running.Min(replica => AllowedVersionOf(replica.Status));
+        var voters = Running.Where(replica => !IsReader(replica)).ToArray();
+        return UntilAsync(
+            () => voters.Any(IsLeader) && voters.All(replica => (IsLeader(replica) || IsFollowing(replica)) && replica.Status.StateVersion >= version),
+            "the cluster to be ready");
+    }
+
     /// <summary>Stops a replica. A leader hands leadership over first.</summary>
     public async Task StopAsync(string id)
     {
@@ -245,15 +255,6 @@ internal class ReplicaSet : IAsyncDisposable
     private static bool IsFollowing(MembershipReplica replica) => replica.Status is { Role: ReplicaRole.Follower, Leader: not null };
 
     private static bool IsReader(MembershipReplica replica) => replica.Engine.IsReader;
-
-    private Task ReadyAsync()
-    {
-        var version = Running.Min(replica => AllowedVersionOf(replica.Status));
-        var voters = Running.Where(replica => !IsReader(replica)).ToArray();
-        return UntilAsync(
-            () => voters.Any(IsLeader) && voters.All(replica => (IsLeader(replica) || IsFollowing(replica)) && replica.Status.StateVersion >= version),
-            "the cluster to be ready");
-    }
 
     private async Task<MembershipReplica> ForAsync(Func<MembershipReplica?> find, string what)
     {

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Membership.Cluster.Tests.Processes;
 
-/// <summary>A network's machines, in a process of <c>Membership.UpgradeHost</c>. Each view that they report is checked for a lost node or peer.</summary>
+/// <summary>A network's machines, in a process of <c>Membership.UpgradeHost</c>. Each view that they report is checked for a lost node, address or peer.</summary>
 internal sealed class AgentFleet(ProcessCluster cluster, string[] hosts, IMembership admin, NetworkId network, NodeId owner) : IAsyncDisposable
 {
     private readonly Dictionary<string, string> _joinKeys = [];
@@ -53,6 +53,7 @@ internal sealed class AgentFleet(ProcessCluster cluster, string[] hosts, IMember
         await Wait.ForAsync(
             () => Task.FromResult(FindLaggard()), laggard => laggard is null || !_violations.IsEmpty, $"the fleet after {step}", () => cluster.Logs);
         Assert.True(_violations.IsEmpty, $"After {step}:\n{string.Join('\n', _violations)}");
+        Assert.Distinct(Members.Select(name => _views[name].Address).OfType<string>());
         var registered = await admin.EnumerateNodesAsync(network).Where(member => member.Node != owner).Select(member => member.Node.Value).ToListAsync();
         Assert.Equal(Members.Select(name => _nodes[name]).Order(), registered.Order());
     }
@@ -100,6 +101,7 @@ internal sealed class AgentFleet(ProcessCluster cluster, string[] hosts, IMember
         {
             if ((view.Node ?? before.Node) is { } node && _nodes.GetOrAdd(view.Name, node) != view.Node)
                 _violations.Enqueue($"{view.Name} changed from node {_nodes[view.Name]} to '{view.Node}'");
+            if ((before.Address ?? view.Address) != view.Address) _violations.Enqueue($"{view.Name} moved from {before.Address} to '{view.Address}'");
             var lost = before.Peers.Except(view.Peers).Except(_kicked.Values).ToList();
             if (lost.Count > 0) _violations.Enqueue($"{view.Name} dropped the members {string.Join(", ", lost)}");
         }
@@ -108,5 +110,5 @@ internal sealed class AgentFleet(ProcessCluster cluster, string[] hosts, IMember
     }
 
     /// <summary>A machine's report. <c>Round</c> is the oldest round among the values of its peers.</summary>
-    private sealed record View(string Name, uint? Node, bool IsCurrent, string? Failure, int Round, uint[] Peers);
+    private sealed record View(string Name, uint? Node, string? Address, bool IsCurrent, string? Failure, int Round, uint[] Peers);
 }

@@ -30,6 +30,7 @@ internal sealed class VersionProbe(IMembership client, NodeId owner, NodeId memb
         await probe.AssertOwnershipAndApprovalAsync();
         await probe.AssertRulesAsync();
         await probe.AssertTokensAndValuesAsync(isUpgraded);
+        Assert.Equal(isUpgraded ? Code.Ok : Code.UnknownCommand, (await client.RenameMemberAsync(network, member, "probe")).Code);
     }
 
     private async Task AssertDefaultsAsync()

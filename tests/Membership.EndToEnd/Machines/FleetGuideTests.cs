@@ -9,7 +9,7 @@ namespace Membership.EndToEnd.Machines;
 public sealed partial class FleetGuideTests(ReadmeAgents agents) : IClassFixture<ReadmeAgents>
 {
     [FactNeeding(Needs.Linux)]
-    public async Task The_commands_approve_move_and_remove_a_machine()
+    public async Task The_commands_approve_rename_move_and_remove_a_machine()
     {
         var page = await File.ReadAllTextAsync(Path.Combine(SourceTree.Root, "src", "docs", "operate", "fleet.md"));
         var blocks = Block().Matches(page).Select(block => block.Groups[1].Value.TrimEnd().Split('\n')).ToList();
@@ -21,12 +21,13 @@ public sealed partial class FleetGuideTests(ReadmeAgents agents) : IClassFixture
         await fleet.ReadAsync(agent, "AwaitingApproval in [office]");
         await FollowAsync(2);
         await fleet.ReadAsync(agent, "Member in [office (100.64.0.1)]");
-        await fleet.ShowsAsync(agent, "[dns, 100.64.0.1]");
+        await fleet.ShowsAsync(agent, "[dns, 100.64.0.53]");
         await FollowAsync(3);
-        await fleet.ReadAsync(agent, "Member in [office (100.64.1.44)]");
+        await fleet.ReadAsync(agent, "Member in [office (100.64.0.53)]");
         await FollowAsync(4);
+        await FollowAsync(5);
         await fleet.ShowsAsync(agent, "Joining False");
-        Assert.Equal(5, blocks.Count);
+        Assert.Equal(6, blocks.Count);
 
         async Task<ToolRun> FollowAsync(int block)
         {

@@ -29,6 +29,7 @@ internal sealed class Agent : IAsyncDisposable
         _stateFile = Path.Combine(folder, $"{name}.json");
         _key = NodeKey.FromSeed(SHA256.HashData(Encoding.UTF8.GetBytes(name)));
         var saved = File.Exists(_stateFile) ? MachineState.FromJson(File.ReadAllText(_stateFile)) : null;
+        if (name[^1] is '3' or '7') hosts = [.. hosts.Select(host => new Uri(host, MachineHost.CustomRoutes))];
         lock (_gate)
             _client = new(_key, new() { Hosts = hosts, JoinKey = joinKey, SavedState = saved, RenewalIntervalMax = RenewalInterval, IdOfPeer = ReadId });
         _reporting = ReportChangesAsync();
@@ -91,6 +92,7 @@ internal sealed class Agent : IAsyncDisposable
             {
                 Name = _name,
                 Node = state.Node?.Value,
+                Address = state.Networks.FirstOrDefault()?.Address?.ToString(),
                 state.IsCurrent,
                 Failure = state.Failure?.Message,
                 Round = state.Peers.Values.Select(RoundOf).DefaultIfEmpty().Min(),

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Security.Claims;
 using System.Text.Json.Nodes;
 using Membership.Client;
@@ -6,11 +7,12 @@ using Microsoft.AspNetCore.Mvc;
 
 namespace Membership.UpgradeHost;
 
-/// <summary>An application with an embedded replica and the routes of its machines.</summary>
+/// <summary>An application with an embedded replica that serves machines through the default routes and through custom ones.</summary>
 /// <remarks>It takes the server's command line, so that the process harness can start it, and its HTTP address from <c>--http-ID</c>.</remarks>
 internal static class MachineHost
 {
     public const string Endpoint = "endpoint";
+    public const string CustomRoutes = "custom";
 
     private static readonly Dictionary<string, string> SettingOfOption = new()
     {
@@ -33,12 +35,18 @@ internal static class MachineHost
         builder.Services.AddMembership(builder.Configuration);
         builder.Services.AddAuthorization().AddAuthentication().AddNodeSignatures();
         await using var app = builder.Build();
-        app.MapMembershipEnrolment("/enrol", async machine => TypedResults.Text($"{(await machine.EnrolAsync()).Node}")).AllowAnonymous();
-        app.MapMembershipRenewal("/me/renewal");
-        app.MapMembershipPeers("/peers", [Endpoint], peer => new JsonObject { ["node"] = peer.Node.Value, [Endpoint] = peer.ValueOf(Endpoint)?.ToString() });
+        app.MapMembershipMachines(new() { AddressRange = IPNetwork.Parse("10.8.0.0/16"), AddFields = (peer, json) => json[Endpoint] = EndpointOf(peer) });
         app.MapPut("/me/endpoint", PublishAsync).RequireAuthorization().WithMembershipProblems();
+
+        var custom = app.MapGroup(CustomRoutes);
+        custom.MapMembershipEnrolment("/enrol", async machine => TypedResults.Text($"{(await machine.EnrolAsync()).Node}")).AllowAnonymous();
+        custom.MapMembershipRenewal("/me/renewal");
+        custom.MapMembershipPeers("/peers", [Endpoint], peer => new JsonObject { ["node"] = peer.Node.Value, [Endpoint] = EndpointOf(peer) });
+        custom.MapPut("/me/endpoint", PublishAsync).RequireAuthorization().WithMembershipProblems();
         return await app.RunReplicaAsync();
     }
+
+    private static string? EndpointOf(Queries.Peer peer) => peer.ValueOf(Endpoint)?.ToString();
 
     private static async Task PublishAsync([FromBody] string endpoint, ClaimsPrincipal user, IMembership registry) =>
         (await registry.As(user.GetActor()).SetValueAsync(user.GetNode(), Endpoint, endpoint)).Require();
