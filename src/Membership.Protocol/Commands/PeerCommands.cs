@@ -14,6 +14,11 @@ namespace Membership.Protocol.Commands;
 internal static class PeerCommands
 {
     private static readonly NamedField Machine = new(MachineFields.Machine, "On a host's route: the node's own networks.");
+    private static readonly Field<bool> CatchingUp = new(MachineFields.CatchingUp, FieldTypes.Flag, "On a host's route: more peers follow.", "true");
+    private static readonly Field<ImmutableArray<NodeId>> Kept = new(
+        MachineFields.Kept, new ListType<NodeId>(FieldTypes.AnyNode), "On a host's route: the peers that may stay in the old list.", "[3]");
+
+    private static readonly Field<string> KeptCursor = new(MachineFields.KeptCursor, FieldTypes.Text, "On a host's route: that list's cursor.", "\"\"");
     private static readonly Field<NodeId> AfterNode = Field.After.As(FieldTypes.AnyNode);
     private static readonly Field<ImmutableArray<string>> PairTexts = Field.Pairs.As(new ListType<string>(FieldTypes.Text, FieldTypes.ItemsKeptMax));
 
@@ -63,18 +68,25 @@ internal static class PeerCommands
             var self = Self(page);
             var update = new PeerUpdate(
                 a.Revision(), isReset, SharedPeers(a.Of(x => x.Value)), page.Take(Field.Removed, p => p.Removed),
-                page.Take(Field.Cursor, p => p.Cursor.ToString()));
+                page.Take(Field.Cursor, p => p.SentCursor.ToString()));
             a.IfTrue(Field.More, x => x.Value.IsFollowed);
-
-            // Only a host's route sends these fields, so the command's schema omits them.
-            if (a.Message.IsWriting) page.Maybe(Field.LifetimeS, p => p.LifetimeS);
-            if (a.Message.IsWriting) a.Message.TrySendJson(Machine, page.Sent(p => p.Machine));
+            if (a.Message.IsWriting) WriteForMachine(page);
             return update with { IsPartial = isPartial, Self = self };
         },
         CommandOrder.Waiting)
     {
         IsPlain = false,
     };
+
+    // Only a host's route sends these fields, so the command's schema omits them.
+    private static void WriteForMachine(Fields<PeerPage> page)
+    {
+        page.Maybe(Field.LifetimeS, p => p.LifetimeS);
+        page.IfTrue(CatchingUp, p => p.IsCatchingUp);
+        page.Maybe(Kept, p => p.Kept);
+        page.Maybe(KeptCursor, p => p.Kept is null ? null : p.Cursor.ForNewList().ToString());
+        page.Message.TrySendJson(Machine, page.Sent(p => p.Machine));
+    }
 
     // Many streams send the same objects, or the same bytes.
     private static ImmutableArray<Peer> SharedPeers(Fields<FoundPeers> a)

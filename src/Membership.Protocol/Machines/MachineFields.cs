@@ -25,6 +25,11 @@ internal static class MachineFields
     public const string Values = "values";
     public const string ValuesTruncated = "values_truncated";
 
+    // The further fields of an event.
+    public const string CatchingUp = "catching_up";
+    public const string Kept = "kept";
+    public const string KeptCursor = "kept_cursor";
+
     // An item of Networks, which also has Values and ValuesTruncated.
     public const string Network = "network";
     public const string Role = "role";

@@ -26,9 +26,9 @@ internal sealed class PeerPages(MembershipReplica replica, long bytesMax)
     /// <param name="view">The present peers.</param>
     /// <param name="cursor">The cursor of the last page; null for a consumer without a list.</param>
     /// <param name="rendering">The host's JSON for a peer; null for that of the protocol.</param>
-    /// <param name="sample">Detects whether a resumed list was rendered differently; null for the protocol's own JSON.</param>
+    /// <param name="feed">The stream of a host's route; null for one of the protocol.</param>
     /// <param name="listBytes">The size at which a page of a list ends.</param>
-    public PeerPage Continue(PeerView view, PeerCursor? cursor, PeerRendering? rendering, PeerSample? sample, int listBytes)
+    public PeerPage Continue(PeerView view, PeerCursor? cursor, PeerRendering? rendering, PeerFeed? feed, int listBytes)
     {
         var key = (PeerSight.Of(view), rendering);
         lock (_sync)
@@ -37,7 +37,8 @@ internal sealed class PeerPages(MembershipReplica replica, long bytesMax)
             if (replica.StateReplacements is var replacements && replacements != _replacements) Clear(replacements);
             var entry = Use(key);
             var before = entry.Peers.Bytes;
-            var page = view.Continue(cursor, from => ReadEvents(view, from), shared: entry.Peers, listBytes: listBytes, sample: sample);
+            PeerEvents events = from => ReadEvents(view, from);
+            var page = feed?.Continue(view, cursor, events, entry.Peers) ?? view.Continue(cursor, events, shared: entry.Peers, listBytes: listBytes);
             Bytes += entry.Peers.Bytes - before;
             if (Bytes > bytesMax) MakeRoom();
             return page;

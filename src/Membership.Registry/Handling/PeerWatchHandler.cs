@@ -52,7 +52,7 @@ internal sealed class PeerWatchHandler(
             var consumer = new Consumer(watch, identity, source.Rendering, watch.IsFollowed ? source.SendPage : null)
             {
                 Conditions = source.Conditions,
-                Sample = source.Rendering is { } rendering ? new(rendering.Version, item => TextOf(item, rendering)) : null,
+                Feed = source.Rendering is { } rendering ? new(new(rendering.Version, item => TextOf(item, rendering)), FollowedListBytes) : null,
                 Sent = source.Rendering is null ? null : StartRecord(source.Rendering),
             };
             return await StreamAsync(request, consumer, cursor, writer, token).ConfigureAwait(false);
@@ -96,7 +96,7 @@ internal sealed class PeerWatchHandler(
         var (watch, identity, rendering, send) = consumer;
         var wait = TimeSpan.FromMilliseconds(send is null ? watch.WaitMs : Math.Max(watch.WaitMs, WatchHandler.FollowedWaitMinMs));
         var isDue = watch.IsFollowed || watch.WaitMs == 0;
-        NodeId[]? seen = null;
+        SeenNode[]? seen = null;
         Func<Event, bool> follows = e => Selects(consumer, e) && !PeerStream.IsOutOfSight(e, watch.Selection.Node, seen);
         var required = OtherRequiredNetworks(consumer);
         using var period = new StreamWait(_checks, wait, isFollowed: send is not null, time, token);
@@ -112,19 +112,10 @@ internal sealed class PeerWatchHandler(
             if (request.Caller is not { MeansCurrentKey: true } && authenticator.HasEnded(request, identity.Actor))
                 return End(writer, new(Code.StaleCredential), Identity.Refused(Code.StaleCredential));
             if (read.Page is not { } page) return End(writer, read.Error!, identity);
-            if (consumer.Sample is { } sample)
-            {
-                if (!sample.AgreesWith(cursor))
-                {
-                    cursor = null;
-                    continue;
-                }
-
-                page = page with { Cursor = page.Cursor with { Sample = sample.Hashes } };
-            }
-
+            if (consumer.Feed is { } feed) page = feed.Confirm(page, cursor);
+            if (page is null) continue;
             if (read.Own is not null) page = consumer.Sent!.AddTo(page, read.Own);
-            if (page.IsReset || page.Seen is not null) seen = page.Seen;
+            if (!page.IsIdle) seen = page.Seen;
             var (next, isSent, networks, expiry) = (page.Cursor, isDue || !page.IsEmpty, read.Networks, read.NextExpiry);
             if (isSent && (!PeerCommands.WatchPeers.Write(writer, request, next.NextRevision - 1, new(new(Render(page, rendering), send is not null)))
                 || send is null))
@@ -144,7 +135,7 @@ internal sealed class PeerWatchHandler(
             }
 
             (isDue, cursor) = (false, next);
-            if (!next.ListedUntil.IsNobody)
+            if (!next.ListedUntil.IsNobody || consumer.Feed is { HasBacklog: true })
             {
                 await replica.Delivery.WaitForDeliveryAsync(watch.Selection.Node).ConfigureAwait(false);
                 continue;
@@ -172,7 +163,8 @@ internal sealed class PeerWatchHandler(
         var hidden = page.Items.Where(item => TextOf(item, rendering).Length == 0).Select(static item => item.Peer.Node).ToArray();
         return hidden.Length == 0 ? page : page with
         {
-            Items = [.. page.Items.Where(static item => item.Text!.Length > 0)], Removed = page.IsReset ? [] : [.. page.Removed.Concat(hidden).Order()],
+            Items = [.. page.Items.Where(static item => item.Text!.Length > 0)],
+            Removed = page.IsReset ? [] : [.. page.Removed.Concat(hidden).Order()],
         };
     }
 
@@ -219,7 +211,7 @@ internal sealed class PeerWatchHandler(
         // A machine that has lost its last network must learn that, also on a route for all networks.
         var own = consumer.Sent is null ? null : OwnRecord.Of(view);
         if (consumer.Sent is not null && own is null) return new(null, new(Code.NotAMember));
-        var page = _pages.Continue(view, cursor, consumer.Rendering, consumer.Sample, consumer.Send is null ? PeerView.PageBytes : FollowedListBytes);
+        var page = _pages.Continue(view, cursor, consumer.Rendering, consumer.Feed, consumer.Send is null ? PeerView.PageBytes : FollowedListBytes);
         var expiry = Earlier(view.NextExpiry(now), MemberCondition.NextExpiry(consumer.Conditions, state, now));
 
         // A machine paces its renewals by this, and so learns of a shorter lease before it lapses.
@@ -231,7 +223,7 @@ internal sealed class PeerWatchHandler(
     {
         public required IReadOnlyList<MemberCondition> Conditions { get; init; }
 
-        public PeerSample? Sample { get; init; }
+        public PeerFeed? Feed { get; init; }
 
         public SentRecord? Sent { get; init; }
     }

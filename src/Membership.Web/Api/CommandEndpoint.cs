@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net.Sockets;
 using Membership.Protocol.Answers;
 using Membership.Protocol.Machines;
 using Membership.Registry;
@@ -6,6 +7,7 @@ using Membership.Registry.Admission;
 using Membership.Registry.Requests;
 using Membership.Registry.Wire;
 using Membership.Web.Http;
+using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
@@ -25,6 +27,10 @@ internal sealed class CommandEndpoint(IServiceProvider services)
     // connected early got one for fewer connections than the host has now.
     private const int ReconnectCostMs = 5;
     private const int SpreadMaxMs = 30_000;
+
+    // TCP_NOTSENT_LOWAT of Linux.
+    private const int NotSentLowWaterOption = 25;
+    private const int UnsentBytesMax = 16 << 10;
 
     private readonly Lazy<RegistryHandlers> _handlers = new(services.GetRequiredService<RegistryHandlers>);
     private readonly HttpAdmission _admission = new(services);
@@ -47,6 +53,7 @@ internal sealed class CommandEndpoint(IServiceProvider services)
         context.Response.Headers[MachineHeaders.Cluster] = _handlers.Value.Replica.ClusterId;
         var spreadMs = Math.Min(SpreadMaxMs, Limits.Sources.Connections * ReconnectCostMs / Environment.ProcessorCount);
         context.Response.Headers[MachineHeaders.Spread] = spreadMs.ToString(CultureInfo.InvariantCulture);
+        LimitUnsentBytes(context.Features.Get<IConnectionSocketFeature>()?.Socket);
         return _admission.ServeAsync(context, _ => ServeAsync(context, PeerRoute.Command, route));
     }
 
@@ -57,6 +64,20 @@ internal sealed class CommandEndpoint(IServiceProvider services)
         var request = """{"type":"get_certificate_keys","consistency":"stale"}"""u8.ToArray();
         await WriteAsync(context, await _handlers.Value.HandleAsync(request, source, context.RequestAborted));
     });
+
+    // On a slow link, a kick waits behind everything that the kernel has accepted, which is otherwise up to 4 MiB.
+    private static void LimitUnsentBytes(Socket? socket)
+    {
+        if (!OperatingSystem.IsLinux() || socket is not { ProtocolType: ProtocolType.Tcp }) return;
+        try
+        {
+            socket.SetRawSocketOption((int)SocketOptionLevel.Tcp, NotSentLowWaterOption, BitConverter.GetBytes(UnsentBytesMax));
+        }
+        catch (Exception e) when (e is SocketException or ObjectDisposedException)
+        {
+            // The connection has closed, or the kernel lacks the option.
+        }
+    }
 
     private async Task ServeAsync(HttpContext context, string command, PeerRoute? route)
     {

@@ -49,8 +49,13 @@ public sealed record ValueRemoved(Scope Scope, string Name) : ValueEvent(Scope, 
 /// <param name="Declaration">The new rules.</param>
 public sealed record ValueDeclared(ValueDeclaration Declaration) : Event
 {
+    private readonly Uncompared<ValueDeclaration?> _former;
+
     /// <inheritdoc/>
     public override string Action => "value.declared";
+
+    /// <summary>The rules before the change; null for the default ones. Not an attribute of the event.</summary>
+    internal ValueDeclaration? Former { get => _former.Value; init => _former = new(value); }
 
     internal override EventSubjects Subjects => default;
 

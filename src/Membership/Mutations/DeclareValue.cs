@@ -58,7 +58,7 @@ public sealed record DeclareValue(ValueDeclaration Declaration) : Mutation
 
         foreach (var (key, row) in leftovers) c.State.RemoveValue(key, row);
         c.State.PutDeclaration(Declaration);
-        c.Emit(new ValueDeclared(Declaration));
+        c.Emit(new ValueDeclared(Declaration) { Former = old });
         return Code.Ok;
     }
 }

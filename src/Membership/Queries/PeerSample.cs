@@ -45,7 +45,7 @@ internal sealed class PeerSample(string version, Func<SharedPeer, byte[]> render
         var isVouchedFor = Array.TrueForAll(parts, peers => peers.Count < PeersOfPart);
         for (var part = 0; part < Parts; part++)
         {
-            if ((touched & BitsOf(part)) != 0) sent.AddRange(parts[part].Select(static item => new Suspect(item.Peer.Node, IsOfNetwork: true)));
+            if ((touched & BitsOf(part)) != 0) sent.AddRange(parts[part].Select(static item => new Suspect(item.Peer.Node, IsOfNetwork: true) { IsKnown = true }));
             else if (parts[part].Count == PeersOfPart) isVouchedFor = true;
         }
 
@@ -75,7 +75,7 @@ internal sealed class PeerSample(string version, Func<SharedPeer, byte[]> render
     private ulong TouchedParts(PeerView view, Suspect[] changed)
     {
         var bits = 0UL;
-        foreach (var (node, _) in changed)
+        foreach (var (node, _, _) in changed)
         {
             if (node <= _lastOfPart[PartOf(node)] && node != view.Selection.Node) bits |= BitsOf(PartOf(node));
         }
@@ -88,7 +88,7 @@ internal sealed class PeerSample(string version, Func<SharedPeer, byte[]> render
         List<SharedPeer>[] parts = [.. Enumerable.Range(0, Parts).Select(static _ => new List<SharedPeer>())];
         Array.Fill(_lastOfPart, NotFull);
         var missing = Parts * PeersOfPart;
-        foreach (var node in shared.MembersAfter(view, after: default))
+        foreach (var (node, _, _) in shared.MembersAfter(view, after: default))
         {
             var peers = parts[PartOf(node)];
             if (peers.Count == PeersOfPart || shared.Find(view, node) is not { } peer) continue;

@@ -10,7 +10,7 @@ namespace Membership.Queries;
 /// <summary>Makes the pages of <c>watch_peers</c>.</summary>
 /// <remarks>
 /// Events and passed expiries only name the peers that may have changed. Their content comes from the present state, so changes merge, and a page shows
-/// nothing that a query would not show. In every case of doubt, the list begins again.
+/// nothing that a query would not show. In every case of doubt, the list begins again. A host's route uses <see cref="PeerFeed"/> instead.
 /// </remarks>
 internal static class PeerStream
 {
@@ -21,11 +21,11 @@ internal static class PeerStream
     /// <param name="e">The event.</param>
     /// <param name="self">The node of the stream.</param>
     /// <param name="seen">The <see cref="PeerPage.Seen"/> of the stream's list.</param>
-    public static bool IsOutOfSight(Event e, NodeId self, NodeId[]? seen)
+    public static bool IsOutOfSight(Event e, NodeId self, SeenNode[]? seen)
     {
         if (seen is null || e.PeerEffect != PeerEffect.ListedPeer) return false;
         var node = e.Subjects.Node;
-        return node != self && Array.BinarySearch(seen, node) < 0;
+        return node != self && Array.BinarySearch(seen, new(node)) < 0;
     }
 
     /// <summary>Returns true when a selected value changes without events, so that a stream would miss its changes.</summary>
@@ -39,64 +39,76 @@ internal static class PeerStream
     /// <param name="bytes">The size at which a page ends.</param>
     /// <param name="shared">The work of the streams with the same <see cref="PeerSight"/>; null to share none.</param>
     /// <param name="listBytes">A smaller size for the part of a page that continues a list.</param>
-    /// <param name="sample">The stream's sample of a host's rendering; null for the JSON of the protocol.</param>
     public static PeerPage Continue(
         this PeerView view, PeerCursor? cursor, PeerEvents readEvents, int bytes = PeerView.PageBytes, SharedPeers? shared = null,
-        int listBytes = PeerView.PageBytes, PeerSample? sample = null)
+        int listBytes = PeerView.PageBytes)
     {
-        var (state, left) = (view.State, bytes);
         var self = view.Selection.IncludeSelf ? view.FindSelf() : null;
-        var basis = BasisOf(view, self, isRendered: sample is not null);
-        var next = new PeerCursor(state.Revision + 1, basis, state.Tables.Ends.Now, state.Tables.Ends.FixedNow, ListedUntil: default)
-        {
-            Origin = PeerCursor.OriginOf(state),
-        };
-        var last = cursor ?? default;
+        var (last, next, left) = (cursor ?? default, PositionOf(view, self, isRendered: false), bytes);
         shared ??= new();
-        var changed = cursor is not null && last.Basis == next.Basis && IsPossible(view, last) ? shared.FindChanged(view, last, readEvents) : null;
-        if (changed is [] && last.ListedUntil.IsNobody && sample is not { IsTaken: false }) return new([], [], next) { IsEmpty = true };
+        var changed = cursor is not null && CanResume(view, last, next) ? shared.FindChanged(view, last, readEvents) : null;
+        if (changed is [] && last.ListedUntil.IsNobody) return PeerPage.Idle(next);
 
         shared.MoveTo(view, next with { Basis = HeirsOf(view) }, readEvents);
-        if (sample is not null) changed = sample.Follow(view, shared, changed);
         var (peers, removed) = (new List<SharedPeer>(changed?.Length ?? 0), ImmutableArray.CreateBuilder<NodeId>(0));
-        foreach (var (id, isOfNetwork) in changed ?? [])
+        foreach (var suspect in changed ?? [])
         {
-            if (!last.ListedUntil.IsNobody && id > last.ListedUntil) break;
-            var peer = shared.Find(view, id);
-            if (peer is null && (id == view.Selection.Node || (!isOfNetwork && IsStranger(view, id)))) continue;
+            if (!last.ListedUntil.IsNobody && suspect.Node > last.ListedUntil) break;
+            var peer = shared.Find(view, suspect.Node);
+            if (peer is null && !MayName(view, suspect)) continue;
             if ((left -= peer?.Bytes ?? PeerView.BytesOf(peer: null)) < 0) break;
-            if (peer is null) removed.Add(id);
+            if (peer is null) removed.Add(suspect.Node);
             else peers.Add(peer);
         }
 
-        // A new address for a colliding peer must wake the stream, although that peer is not listed.
-        var isRestricted = !view.Sights.IsEmpty && !view.Sights.Any(static sight => sight.IsAll) && view.Colliding.IsEmpty;
-        var seen = isRestricted ? shared.CopyMembers(view) : null;
+        var seen = FindSeen(view, shared);
         if (changed is null || left < 0)
         {
             peers.Clear();
-            next = next with { ListedUntil = List(after: default, bytes) };
+            next = next with { ListedUntil = List(view, shared, peers, after: default, Math.Min(bytes, listBytes)) };
             return new(peers, [], next) { IsReset = true, Self = self is null ? null : new(self), Seen = seen };
         }
 
-        if (!last.ListedUntil.IsNobody) next = next with { ListedUntil = List(last.ListedUntil, left) };
+        if (!last.ListedUntil.IsNobody) next = next with { ListedUntil = List(view, shared, peers, last.ListedUntil, Math.Min(left, listBytes)) };
         return new(peers, removed.DrainToImmutable(), next) { IsEmpty = last.ListedUntil.IsNobody && left == bytes, Seen = seen };
-
-        // Adds at least one peer, if there is one. Returns the last one when more follow.
-        NodeId List(NodeId after, int room)
-        {
-            var (first, rest) = (peers.Count, Math.Min(room, listBytes));
-            foreach (var id in shared.MembersAfter(view, after))
-            {
-                if (id == view.Selection.Node) continue;
-                if (peers.Count - first == PeerView.PageItemsMax || (rest <= 0 && peers.Count > first)) return peers[^1].Peer.Node;
-                peers.Add(shared.Find(view, id)!);
-                rest -= peers[^1].Bytes;
-            }
-
-            return default;
-        }
     }
+
+    /// <summary>Returns the cursor of a consumer that has the whole list of the view.</summary>
+    public static PeerCursor PositionOf(PeerView view, Peer? self, bool isRendered) =>
+        new(view.State.Revision + 1, BasisOf(view, self, isRendered), view.State.Tables.Ends.Now, view.State.Tables.Ends.FixedNow, ListedUntil: default)
+        {
+            Origin = PeerCursor.OriginOf(view.State),
+        };
+
+    /// <summary>Returns true when the events since a consumer's cursor tell all changes. A made-up cursor must not reveal who left before the node joined.</summary>
+    public static bool CanResume(PeerView view, PeerCursor last, PeerCursor next) => last.Basis == next.Basis && last.NextRevision <= next.NextRevision
+        && view.Networks.All(network => view.OwnMember(network).JoinRevision < last.NextRevision);
+
+    /// <summary>Returns false for a node that the consumer can never have had as a peer.</summary>
+    public static bool MayName(PeerView view, Suspect suspect) => suspect.Node != view.Selection.Node
+        && (suspect.IsOfNetwork || !view.NetworksWith(suspect.Node).All(network => view.IsStranger(network, suspect.Node)));
+
+    /// <summary>Adds the next peers of a list, and at least one if there is one. Returns the last one when more follow.</summary>
+    public static NodeId List(PeerView view, SharedPeers shared, List<SharedPeer> peers, NodeId after, int room)
+    {
+        var first = peers.Count;
+        foreach (var (id, _, _) in shared.MembersAfter(view, after))
+        {
+            if (id == view.Selection.Node) continue;
+            if (peers.Count - first == PeerView.PageItemsMax || (room <= 0 && peers.Count > first)) return peers[^1].Peer.Node;
+            peers.Add(shared.Find(view, id)!);
+            room -= peers[^1].Bytes;
+        }
+
+        return default;
+    }
+
+    /// <summary>Returns a page's <see cref="PeerPage.Seen"/>. A new address for a colliding peer must wake the stream, although that peer is not listed.</summary>
+    public static SeenNode[]? FindSeen(PeerView view, SharedPeers shared) =>
+        !view.Sights.IsEmpty && !view.Sights.Any(static sight => sight.IsAll) && view.Colliding.IsEmpty ? shared.CopyMembers(view) : null;
+
+    /// <summary>Returns a hash of the successors of expired owners, which show their new role before an event reports it.</summary>
+    public static ulong HeirsOf(PeerView view) => view.Networks.Aggregate(0UL, (basis, network) => Add(basis, view.State.Tables.HeirOf(network).Number));
 
     /// <summary>Returns the first expiry in the node's networks after a time, in Unix ms; null when the clock alone changes nothing.</summary>
     /// <remarks>It may omit leases. Only a log entry expires a lease, and that entry wakes the stream.</remarks>
@@ -114,12 +126,6 @@ internal static class PeerStream
 
         return next == ExpiryTables.Never ? null : next;
     }
-
-    // A caller can make up a cursor. It must not learn who left before it joined.
-    private static bool IsPossible(PeerView view, PeerCursor last) =>
-        last.NextRevision <= view.State.Revision + 1 && view.Networks.All(network => view.OwnMember(network).JoinRevision < last.NextRevision);
-
-    private static bool IsStranger(PeerView view, NodeId id) => view.NetworksWith(id).All(network => view.IsStranger(network, id));
 
     // The hash covers the facts that change many peers, or that change without an event. With the strangers in it, no page reports their removal.
     private static uint BasisOf(PeerView view, Peer? self, bool isRendered)
@@ -174,9 +180,6 @@ internal static class PeerStream
         return basis;
     }
 
-    // The successor of an expired owner shows its new role before an event reports it.
-    private static ulong HeirsOf(PeerView view) => view.Networks.Aggregate(0UL, (basis, network) => Add(basis, view.State.Tables.HeirOf(network).Number));
-
     private static ulong Add(ulong basis, ImmutableArray<string> tags)
     {
         foreach (var tag in tags) basis = XxHash64.HashToUInt64(Encoding.UTF8.GetBytes(tag), (long)basis);
@@ -210,8 +213,23 @@ internal sealed record PeerPage(IReadOnlyList<SharedPeer> Items, ImmutableArray<
     /// <summary>On a host's route: the lifetime of the node's lease in seconds, or 0 for a permanent node. Otherwise null.</summary>
     public uint? LifetimeS { get; init; }
 
-    /// <summary>The nodes of the whole list in ascending order, if peer rules restrict it. Otherwise null, and also if no peer may have changed.</summary>
-    public NodeId[]? Seen { get; init; }
+    /// <summary>The nodes of the whole list in ascending order, if peer rules restrict it. Otherwise null, and also if <see cref="IsIdle"/>.</summary>
+    public SeenNode[]? Seen { get; init; }
+
+    /// <summary>True when no peer may have changed.</summary>
+    public bool IsIdle { get; private init; }
+
+    /// <summary>On a host's route: the position from which a new stream finds all changes that this one has yet to send; null when there are none.</summary>
+    public PeerCursor? Settled { get; init; }
+
+    /// <summary>On a host's route: true while the consumer lacks peers, although no list is unfinished.</summary>
+    public bool IsCatchingUp { get; init; }
+
+    /// <summary>On a host's route, when a long list begins to replace another: the peers that may stay in use meanwhile. Otherwise null.</summary>
+    public ImmutableArray<NodeId>? Kept { get; init; }
+
+    /// <summary>The cursor that the consumer gets.</summary>
+    public PeerCursor SentCursor => Settled is { } settled ? settled with { ListedUntil = Cursor.ListedUntil, Sample = Cursor.Sample } : Cursor;
 
     /// <summary>True when the page begins a new list.</summary>
     public bool IsReset { get; init; }
@@ -221,4 +239,6 @@ internal sealed record PeerPage(IReadOnlyList<SharedPeer> Items, ImmutableArray<
 
     /// <summary>True when the list continues on the next page.</summary>
     public bool IsPartial => !Cursor.ListedUntil.IsNobody;
+
+    public static PeerPage Idle(PeerCursor cursor) => new([], [], cursor) { IsEmpty = true, IsIdle = true };
 }

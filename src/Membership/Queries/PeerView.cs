@@ -59,15 +59,16 @@ internal sealed class PeerView(MembershipState state, PeerSelection selection)
     /// <summary>Returns true when the node would see a member whatever its address.</summary>
     public bool IsConnectedTo(NetworkId network, NodeId member) => Peering.Sees(state.Tables, SightIn(network), network, member);
 
-    /// <summary>Returns true when the node sees a member in any selected network. The result is equal for all views with one <see cref="PeerSight"/>.</summary>
-    public bool Sees(NodeId member)
+    /// <summary>Returns the selected networks in which the node sees a member. The result is equal for all views with one <see cref="PeerSight"/>.</summary>
+    public SeenNode See(NodeId member)
     {
+        var seen = new SeenNode(member);
         foreach (var network in NetworksIncluding(member))
         {
-            if (Sees(network, member)) return true;
+            if (Sees(network, member)) seen = seen.With(network);
         }
 
-        return false;
+        return seen;
     }
 
     /// <summary>Returns true when the node would see a member of its networks if that were neither expired nor suspended.</summary>

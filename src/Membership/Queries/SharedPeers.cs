@@ -17,6 +17,20 @@ internal sealed class SharedPeer(Peer peer)
     public byte[]? Text { get; set; }
 }
 
+/// <summary>A node that a sight includes, with a summary of the networks in which it does. Ordered by node.</summary>
+/// <param name="Node">The node.</param>
+/// <param name="Networks">The number of those networks.</param>
+/// <param name="Hash">A hash of their ids.</param>
+internal readonly record struct SeenNode(NodeId Node, ushort Networks = 0, ushort Hash = 0) : IComparable<SeenNode>
+{
+    public const int Bytes = 8;
+
+    /// <summary>Adds a network. An odd factor keeps the hashes of any two single networks apart.</summary>
+    public SeenNode With(NetworkId network) => new(Node, (ushort)(Networks + 1), (ushort)(Hash + ushort.RotateLeft((ushort)(network.Value * 40_503), 7)));
+
+    public int CompareTo(SeenNode other) => Node.CompareTo(other.Node);
+}
+
 /// <summary>Keeps the work that the streams with one <see cref="PeerSight"/> have in common: the members' ids, the peers, and the latest changes.</summary>
 /// <remarks>The object is only a cache. Each call gets the view of one of these streams, from which it computes what is missing. Not thread-safe.</remarks>
 internal sealed class SharedPeers
@@ -31,15 +45,15 @@ internal sealed class SharedPeers
 
     private readonly Dictionary<ulong, Suspect[]?> _changes = [];
     private Dictionary<NodeId, SharedPeer> _peers = [];
-    private List<NodeId>? _members;
-    private NodeId[]? _copyOfMembers;
+    private List<SeenNode>? _members;
+    private SeenNode[]? _copyOfMembers;
     private PeerCursor _at;
     private ulong _changesUntil;
     private long _peerBytes;
     private long _changeBytes;
 
     /// <summary>An estimate of the memory in use.</summary>
-    public long Bytes => (MemoryTimes * _peerBytes) + _changeBytes + (sizeof(uint) * ((_members?.Capacity ?? 0) + (_copyOfMembers?.Length ?? 0)));
+    public long Bytes => (MemoryTimes * _peerBytes) + _changeBytes + (SeenNode.Bytes * ((_members?.Capacity ?? 0) + (_copyOfMembers?.Length ?? 0)));
 
     /// <summary>Returns the nodes that may have changed since a cursor; null when the consumer needs a new list.</summary>
     public Suspect[]? FindChanged(PeerView view, in PeerCursor last, PeerEvents readEvents)
@@ -66,7 +80,7 @@ internal sealed class SharedPeers
             && now.NextRevision - _at.NextRevision <= (ulong)(EventsForPeer * (_peers.Count + (long)(_members?.Count ?? 0)));
         if (isWorthIt && FindChanged(view, _at, readEvents) is { } changed)
         {
-            foreach (var (node, _) in changed) Forget(view, node);
+            foreach (var suspect in changed) Forget(view, suspect.Node);
         }
         else
         {
@@ -90,14 +104,14 @@ internal sealed class SharedPeers
     }
 
     /// <summary>Returns the members of the sight after an id, in ascending order. The node of the view can be among them.</summary>
-    public ReadOnlySpan<NodeId> MembersAfter(PeerView view, NodeId after)
+    public ReadOnlySpan<SeenNode> MembersAfter(PeerView view, NodeId after)
     {
-        var place = (_members ??= ListMembers(view)).BinarySearch(after);
+        var place = (_members ??= ListMembers(view)).BinarySearch(new(after));
         return CollectionsMarshal.AsSpan(_members)[(place < 0 ? ~place : place + 1)..];
     }
 
     /// <summary>Returns the members of the sight in ascending order, in an array that never changes.</summary>
-    public NodeId[] CopyMembers(PeerView view) => _copyOfMembers ??= [.. MembersAfter(view, after: default)];
+    public SeenNode[] CopyMembers(PeerView view) => _copyOfMembers ??= [.. MembersAfter(view, after: default)];
 
     /// <summary>Frees most of the memory. The ids stay, because each page of a long list would otherwise sort them again.</summary>
     public void ForgetPeers()
@@ -106,31 +120,35 @@ internal sealed class SharedPeers
         ForgetChanges();
     }
 
-    private static List<NodeId> ListMembers(PeerView view)
+    private static List<SeenNode> ListMembers(PeerView view)
     {
-        var members = new List<NodeId>();
+        var members = new List<SeenNode>();
         foreach (var network in view.Networks)
         {
             var (from, to) = Ranges.ByJoin(network);
             foreach (var (_, id) in view.State.Tables.MembersByJoin.Between(from, to))
             {
-                if (view.Sees(network, id)) members.Add(id);
+                if (view.Sees(network, id)) members.Add(new SeenNode(id).With(network));
             }
         }
 
         members.Sort();
-        return view.Networks.Length > 1 ? [.. members.Where((id, i) => i == 0 || members[i - 1] != id)] : members;
+        if (view.Networks.Length < 2) return members;
+        return [.. members.DistinctBy(static one => one.Node).Select(one => view.See(one.Node))];
     }
 
     private void Forget(PeerView view, NodeId node)
     {
         if (_peers.Remove(node, out var former)) _peerBytes -= former.Bytes;
         if (_members is null) return;
-        var isMember = view.Sees(node);
-        var place = _members.BinarySearch(node);
-        if (isMember != (place >= 0)) _copyOfMembers = null;
-        if (isMember && place < 0) _members.Insert(~place, node);
-        else if (!isMember && place >= 0) _members.RemoveAt(place);
+        var seen = view.See(node);
+        var place = _members.BinarySearch(seen);
+        if (seen == (place < 0 ? new(node) : _members[place])) return;
+
+        _copyOfMembers = null;
+        if (place < 0) _members.Insert(~place, seen);
+        else if (seen.Networks == 0) _members.RemoveAt(place);
+        else _members[place] = seen;
     }
 
     private void ForgetChanges()

@@ -45,7 +45,7 @@ internal static class RangeChange
         foreach (var (key, row) in existing) c.State.RemoveValue(key, row);
         var declaration = declared is null ? plan.DefaultDeclaration : declared with { Unique = true };
         c.State.PutDeclaration(declaration);
-        c.Emit(new ValueDeclared(declaration));
+        c.Emit(new ValueDeclared(declaration) { Former = declared });
         foreach (var (key, row) in existing)
         {
             if (values.Unique.ContainsKey(UniqueKey.Of(key, row.Bytes))) c.Emit(new ValueRemoved(key.Scope, key.Name));
