@@ -48,7 +48,7 @@ internal enum Meaning
 internal static class FailureTable
 {
     private const string RetryDelayKey = "Retry-After";
-    private const string FailedJoinKey = "Membership.Denied";
+    private const string WaitsKey = "Membership.Denied";
     private const string NodeKey = "Membership.Node";
 
     private static Meaning MeaningOf(Exception failure) => failure switch
@@ -93,8 +93,8 @@ internal static class FailureTable
             set => failure.Data[RetryDelayKey] = value;
         }
 
-        /// <summary>The node that a rejected enrolment has created, and that waits for approval; null for none.</summary>
-        public NodeId? WaitingNode
+        /// <summary>The node that a rejection names: one that waits for approval, or one that has replaced the signer's key. Otherwise null.</summary>
+        public NodeId? NamedNode
         {
             get => failure.Data[NodeKey] as NodeId?;
             set => failure.Data[NodeKey] = value;
@@ -103,11 +103,11 @@ internal static class FailureTable
         /// <summary>True when only an admin or a new join key can end the rejection.</summary>
         public bool IsFinal => failure.Means(Meaning.Denied) && !failure.Means(Meaning.Waiting);
 
-        /// <summary>True when both the enrolment and the stream were rejected for good, so that the next attempt can wait for minutes.</summary>
-        public bool HasFailedJoin
+        /// <summary>True when a published value, or both the enrolment and the stream, were rejected for good, so that the next attempt can wait for minutes.</summary>
+        public bool WaitsForAdmin
         {
-            get => failure.Data[FailedJoinKey] is true;
-            set => failure.Data[FailedJoinKey] = value;
+            get => failure.Data[WaitsKey] is true;
+            set => failure.Data[WaitsKey] = value;
         }
 
         public bool Means(Meaning all) => MeaningOf(failure).HasFlag(all);

@@ -56,6 +56,7 @@ internal sealed class Follower(MachineClientOptions options, HostRoutes routes, 
         {
             if (options.JoinKey is not null)
             {
+                await calls.FindFormerKeyAsync().ConfigureAwait(false);
                 await EnrolAsync().ConfigureAwait(false);
                 if (routes.CanFollow(stage.Value.State) || stage.Value.IsLoggedOut) return;
             }
@@ -77,13 +78,14 @@ internal sealed class Follower(MachineClientOptions options, HostRoutes routes, 
         }
         catch (Exception e) when (!isListed && !stop.IsCancellationRequested && (denial ?? WithoutKey(e)) is { } shown)
         {
-            if (shown.IsFinal) shown.HasFailedJoin = true;
+            if (shown.IsFinal) shown.WaitsForAdmin = true;
             throw shown;
         }
     }
 
     private static MembershipRequestException? WithoutKey(Exception failure)
     {
+        if (failure is MembershipRequestException { NamedNode: not null } replaced) return replaced;
         if (failure is not MembershipRequestException { Code: { } code } || !failure.Means(Meaning.EndsAccess)) return null;
         return new(Rejection.From(code) with { Detail = Remedies.NoJoinKey }, requestId: null);
     }
@@ -137,6 +139,7 @@ internal sealed class Follower(MachineClientOptions options, HostRoutes routes, 
             _unfinished = null;
             if (!list.Add(page))
             {
+                calls.UpdateFor(start, now => now.Listing(list, page, cluster));
                 _unfinished = (list, start.Period, stage.Value.State.Cursor);
                 return;
             }

@@ -69,6 +69,18 @@ internal sealed class HostPath(Uri url, MachineClientOptions options)
         }
     }
 
+    private static IWebProxy? ProxyOf(HttpMessageHandler? handler) => handler switch
+    {
+        DelegatingHandler outer => ProxyOf(outer.InnerHandler),
+        SocketsHttpHandler { UseProxy: false } or HttpClientHandler { UseProxy: false } => null,
+        SocketsHttpHandler { Proxy: { } own } => own,
+        HttpClientHandler { Proxy: { } own } => own,
+        null or SocketsHttpHandler or HttpClientHandler => HttpClient.DefaultProxy,
+        _ => null,
+    };
+
+    private static bool IsProxied(IWebProxy? proxy, Uri target) => proxy?.IsBypassed(target) is false && proxy.GetProxy(target) is { } via && via != target;
+
     // Skips the first address, because connecting by name (a null address) covers it. The handler tries that address first, and if it is unreachable, the
     // request times out before the handler tries the next.
     private void ChooseAddress(IPAddress[] addresses)
@@ -82,9 +94,13 @@ internal sealed class HostPath(Uri url, MachineClientOptions options)
     // A failed lookup is not an error: only a proxy may be able to resolve the name, or the DNS servers may be unreachable.
     private async Task<IPAddress[]> ResolveAsync(CancellationToken cancel)
     {
+        // A forward proxy chooses the address itself. Its rules and NO_PROXY go by name, so an IP address in the URL must not reach it.
+        var proxy = ProxyOf(options.Handler);
+        if (IsProxied(proxy, url)) return [];
         try
         {
-            return await options.LookUp(url.IdnHost, cancel).WaitAsync(LookUpMax, options.TimeProvider, cancel).ConfigureAwait(false);
+            var addresses = await options.LookUp(url.IdnHost, cancel).WaitAsync(LookUpMax, options.TimeProvider, cancel).ConfigureAwait(false);
+            return Array.FindAll(addresses, address => !IsProxied(proxy, new UriBuilder(url) { Host = $"{address}" }.Uri));
         }
         catch (Exception e) when (e is SocketException or TimeoutException)
         {

@@ -30,8 +30,8 @@ public sealed class MachineClient : IAsyncDisposable
     /// <param name="folder">The machine's identity, which must not be copied to other machines. It is created if needed, and so is its <c>node.key</c>.</param>
     /// <param name="options">The hosts and the join key.</param>
     /// <exception cref="ArgumentException">An option is invalid.</exception>
-    /// <exception cref="IOException">Another client uses the folder, or the disk has failed.</exception>
-    /// <exception cref="UnauthorizedAccessException">The account may not use the folder.</exception>
+    /// <exception cref="IOException">Another client uses the folder, or the disk has failed for the key or the record of a logout.</exception>
+    /// <exception cref="UnauthorizedAccessException">The account may not use one of those two files.</exception>
     /// <exception cref="InvalidDataException">The key is damaged.</exception>
     public MachineClient(string folder, MachineClientOptions options)
         : this(MachineStart.InFolder(folder, options))
@@ -114,7 +114,7 @@ public sealed class MachineClient : IAsyncDisposable
     /// The host needs <c>MapMembershipMachines</c>.
     /// </remarks>
     /// <param name="cancel">Ends the wait, but not the logout.</param>
-    /// <exception cref="MembershipRequestException">The machine is suspended, and so stays a member.</exception>
+    /// <exception cref="MembershipRequestException">The node stays registered, because it is suspended or has a newer key than this one.</exception>
     /// <exception cref="TimeoutException">No host has confirmed the logout within 30 seconds.</exception>
     /// <exception cref="IOException">The folder cannot be written. Nothing has changed.</exception>
     /// <exception cref="ObjectDisposedException">The client was disposed.</exception>
@@ -139,7 +139,7 @@ public sealed class MachineClient : IAsyncDisposable
     /// <param name="cancel">Ends the wait, but not the rotation.</param>
     /// <exception cref="MembershipRequestException">A host has rejected the rotation, for example because the node is suspended.</exception>
     /// <exception cref="TimeoutException">No host has confirmed the new key within 30 seconds.</exception>
-    /// <exception cref="IOException">The folder cannot be written. Nothing has changed.</exception>
+    /// <exception cref="IOException">The key's file cannot be replaced, for example because it is mounted or a link. Nothing has changed.</exception>
     /// <exception cref="InvalidOperationException">The client has no folder, has logged out, or was disposed.</exception>
     public async Task RotateKeyAsync(CancellationToken cancel = default)
     {
@@ -201,7 +201,7 @@ public sealed class MachineClient : IAsyncDisposable
         {
             if (_folder is not null && _folder.State.Saved != Current) _folder.State.Save(() => Current);
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (Exception e) when (PrivateFiles.IsFailure(e))
         {
             // The file keeps an earlier state, as after a crash.
         }

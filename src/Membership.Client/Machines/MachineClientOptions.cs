@@ -63,6 +63,9 @@ public sealed class MachineClientOptions
     /// <summary>Returns the addresses of a name. Tests replace it.</summary>
     internal Func<string, CancellationToken, Task<IPAddress[]>> LookUp { get; set; } = Dns.GetHostAddressesAsync;
 
+    /// <summary>Gets a file's name before and after each operation in the folder. Tests make it throw.</summary>
+    internal Action<string>? FileProbe { get; set; }
+
     /// <summary>Returns a copy that the caller cannot change.</summary>
     internal MachineClientOptions Copy()
     {

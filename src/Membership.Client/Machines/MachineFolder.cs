@@ -1,160 +1,132 @@
 using System.Security.Cryptography;
 using System.Text;
-using Membership.Client.Storage;
-using Membership.Protocol.Signing;
+using System.Text.Json;
+using Microsoft.Extensions.Logging;
 
 namespace Membership.Client;
 
-/// <summary>The files of one machine, locked against other clients. Each is private, and is on the disk when its method returns.</summary>
+/// <summary>The folder of one machine, locked against other clients. Only the key and the record of a logout are needed for a start.</summary>
 internal sealed class MachineFolder : IDisposable
 {
-    private const string Key = "node.key";
-    private const string NextKey = "node.key.next";
+    private const string Lock = "node.lock";
     private const string Joined = "node.joined";
     private const string Leaving = "node.leaving";
     private const string Left = "node.left";
-    private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    private readonly string _path;
-    private readonly FileStream _lock;
+    private readonly PrivateFiles _files;
+    private readonly ILogger? _logger;
+    private readonly string? _joinKey;
+    private FileStream? _lock;
+    private bool _hasState;
 
-    /// <exception cref="IOException">Another client uses the folder, or it cannot be written.</exception>
-    public MachineFolder(string path)
+    /// <exception cref="IOException">Another client uses the folder.</exception>
+    public MachineFolder(string path, MachineClientOptions options)
     {
-        _path = DurableFolder.Create(path);
-        _lock = Lock(this["node.lock"]);
-        State = new(this["node.state"]);
+        (_files, _logger, _joinKey) = (new(path, options.FileProbe), options.Logger, options.JoinKey);
+        _lock = _files.TryLock(Lock, mayCreate: true);
+        State = new(_files);
     }
 
     public StateFile State { get; }
 
-    private string this[string name] => Path.Combine(_path, name);
+    /// <summary>The first file that the start had to do without; null for none.</summary>
+    public Exception? Problem { get; private set; }
 
     /// <summary>Reads the keys, and creates the first.</summary>
-    /// <exception cref="InvalidDataException">A key is damaged.</exception>
-    public MachineKeys OpenKeys() => new(ReadKey(this[Key]) ?? CreateKey(this[Key]), this) { Next = ReadKey(this[NextKey]) };
-
-    public NodeKey CreateNextKey() => CreateKey(this[NextKey]);
-
-    /// <summary>
-    /// Makes the next key the only one. The state file is rewritten first, because after a crash the next start accepts a state of either key.
-    /// </summary>
-    public void PromoteNextKey(PublicKey next)
+    /// <exception cref="IOException">The key cannot be read or created, or another client uses it.</exception>
+    /// <exception cref="InvalidDataException">The key is damaged.</exception>
+    public MachineKeys OpenKeys()
     {
-        State.MoveTo(next);
-        if (File.Exists(this[NextKey])) DurableFile.Rename(this[NextKey], this[Key]);
+        // Without a lock file, as on a disk that has always been read-only, the agents lock the key.
+        if (_lock is null) _files.TryLock(PrivateFiles.Key, mayCreate: false)?.Dispose();
+        var store = new KeyStore(_files, State);
+        var current = store.Open();
+        _lock ??= _files.TryLock(PrivateFiles.Key, mayCreate: false);
+
+        StoredKey? next = null;
+        List<StoredKey> former = [];
+        Try(() => next = store.ReadNext());
+        Try(() => former = store.ReadFormer());
+        return new(store, current, next, former);
     }
 
-    /// <summary>Returns the stage in which an earlier logout has left the machine; null if it may connect.</summary>
-    /// <remarks>
-    /// A logout blocks only the join key in use at the time. A different key is a deliberate rejoin, and without a key the client cannot enrol anyway.
-    /// </remarks>
-    public MachineStage? ReadLogout(string? joinKey)
+    /// <summary>Returns the stage in which the machine starts. The application's saved state counts only until the folder has one.</summary>
+    /// <exception cref="IOException">The record of a logout cannot be read.</exception>
+    public MachineStage Load(MachineKeys keys, MachineState? savedByApplication)
     {
-        if (File.Exists(this[Leaving]))
+        var exists = _hasState = _files.Exists(StateFile.Name);
+        Try(() => _hasState &= State.TryLoad(keys.Current.PublicKey, keys.Next?.PublicKey));
+        if (exists && !_hasState) Retries.Log(_logger, logger => Retries.LogDiscardedState(logger, _files[StateFile.Name]));
+
+        // The hash lets a logout block the join key even from a run without it, such as a manual command.
+        if (_joinKey is not null) Try(NoteJoinKey);
+        return ReadLogout() ?? MachineStage.Started(exists ? State.Saved : savedByApplication);
+
+        void NoteJoinKey()
         {
-            var cursor = Encoding.UTF8.GetString([.. File.ReadAllBytes(this[Leaving]).Skip(SHA256.HashSizeInBytes)]);
-            return new MachineStage(new() { Cursor = cursor is "" ? null : cursor }).Leaving();
+            if (!HasMark(Joined)) _files.Replace(Joined, MarkOf(_joinKey));
         }
-
-        if (joinKey is null || !File.Exists(this[Left])) return null;
-
-        // A logout empties the state. So a machine with a saved peer list has been admitted again since, without a join key.
-        if (HasMark(Left, joinKey) && State.Saved.Cursor is null) return new(new() { Status = MachineStatus.Left });
-        File.Delete(this[Left]);
-        return null;
-    }
-
-    /// <summary>Stores a hash of the agent's join key, so that a logout blocks it even from a run without the key, such as a manual command.</summary>
-    public void NoteJoinKey(string joinKey)
-    {
-        if (!HasMark(Joined, joinKey)) DurableFile.Replace(this[Joined], MarkOf(joinKey), isPrivate: true);
     }
 
     /// <summary>Records the intent, so that the next start finishes the logout after a crash.</summary>
     public void BeginLogout(string? cursor)
     {
-        var mark = File.Exists(this[Joined]) ? File.ReadAllBytes(this[Joined]) : MarkOf("");
-        DurableFile.Replace(this[Leaving], [.. mark, .. Encoding.UTF8.GetBytes(cursor ?? "")], isPrivate: true);
+        try
+        {
+            var mark = _joinKey is null ? _files.Read(Joined) ?? MarkOf("") : MarkOf(_joinKey);
+            _files.Replace(Leaving, [.. mark, .. Encoding.UTF8.GetBytes(cursor ?? "")]);
+        }
+        catch (Exception e) when (PrivateFiles.IsFailure(e))
+        {
+            Storage.DurableFile.Discard(_files[Leaving]);
+            throw new IOException($"The machine stays logged in, because {_files[Leaving]} cannot be written. {e.Message}", e);
+        }
     }
 
-    public void CancelLogout()
-    {
-        File.Delete(this[Leaving]);
-        DurableFolder.Flush(_path);
-    }
+    public void CancelLogout() => _files.Delete(Leaving);
 
     /// <summary>Returns false if the logout began in an earlier run with another join key.</summary>
-    public bool FinishLogout(string? joinKey)
+    public bool FinishLogout()
     {
         State.Save(static () => new());
-        if (File.Exists(this[Leaving])) DurableFile.Rename(this[Leaving], this[Left]);
-        return joinKey is null || HasMark(Left, joinKey);
+        _files.Rename(Leaving, Left);
+        return _joinKey is null || HasMark(Left);
     }
 
-    public void Dispose() => _lock.Dispose();
+    public void Dispose() => _lock?.Dispose();
 
     private static byte[] MarkOf(string joinKey) => SHA256.HashData(Encoding.UTF8.GetBytes(joinKey));
 
-    private static FileStream Lock(string file)
+    // A logout blocks only the join key in use at the time. A different key is a deliberate rejoin, and without a key the client cannot enrol anyway.
+    private MachineStage? ReadLogout()
     {
-        var options = new FileStreamOptions { Mode = FileMode.OpenOrCreate, Access = FileAccess.Write, Share = FileShare.None, BufferSize = 0 };
-        if (!OperatingSystem.IsWindows()) options.UnixCreateMode = Private;
-        try
+        if (_files.Read(Leaving) is { } record)
         {
-            return new(file, options);
-        }
-        catch (IOException e) when (File.Exists(file))
-        {
-            throw new IOException($"Cannot lock {file}. If another agent uses this folder, stop it or give each agent its own. {e.Message}", e);
-        }
-    }
-
-    private static NodeKey CreateKey(string file)
-    {
-        Span<byte> seed = stackalloc byte[NodeKey.SeedBytes];
-        RandomNumberGenerator.Fill(seed);
-        DurableFile.Create(file, seed, isPrivate: true);
-        return ToKey(seed);
-    }
-
-    private static NodeKey? ReadKey(string file)
-    {
-        if (new FileInfo(file) is not { Exists: true }) return null;
-        Span<byte> seed = stackalloc byte[NodeKey.SeedBytes + 1];
-        using (var content = File.OpenRead(file)) seed = seed[..content.ReadAtLeast(seed, seed.Length, throwOnEndOfStream: false)];
-
-        // Some file systems leave zeros after a power failure. All such machines would be one node.
-        if (seed.Length != NodeKey.SeedBytes || !seed.ContainsAnyExcept((byte)0))
-        {
-            throw new InvalidDataException(
-                $"{file} is not a node key, which is {NodeKey.SeedBytes} random bytes. Restore it from a backup to keep this machine's node, "
-                + "or delete it to enrol as a new node.");
+            // Deleting the state or the key moves a machine to another registry, which could never confirm a logout that has this cursor.
+            var cursor = _hasState ? Encoding.UTF8.GetString([.. record.Skip(SHA256.HashSizeInBytes)]) : "";
+            return new MachineStage(new() { Cursor = cursor is "" ? null : cursor }).Leaving();
         }
 
-        if (!OperatingSystem.IsWindows() && (File.GetUnixFileMode(file) & ~Private) != 0) MakePrivate(file);
-        return ToKey(seed);
+        if (_joinKey is null || !_files.Exists(Left)) return null;
+
+        // A logout empties the state. So a machine with a saved peer list has been admitted again since, without a join key.
+        if (State.Saved.Cursor is null && HasMark(Left)) return new(new() { Status = MachineStatus.Left });
+        Try(() => _files.Delete(Left));
+        return null;
     }
 
-    [System.Runtime.Versioning.UnsupportedOSPlatform("windows")]
-    private static void MakePrivate(string file)
+    private bool HasMark(string file) => _files.Read(file).AsSpan().StartsWith(MarkOf(_joinKey!));
+
+    private void Try(Action use)
     {
         try
         {
-            File.SetUnixFileMode(file, Private);
+            use();
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (Exception e) when (PrivateFiles.IsFailure(e) || e is InvalidDataException or JsonException)
         {
-            // The key file is on a read-only mount or belongs to another account, so its permissions stay as they are.
+            Problem ??= e;
+            Retries.Log(_logger, logger => Retries.LogUnusableFile(logger, e.Message));
         }
     }
-
-    private static NodeKey ToKey(Span<byte> seed)
-    {
-        var key = NodeKey.FromSeed(seed);
-        CryptographicOperations.ZeroMemory(seed);
-        return key;
-    }
-
-    private bool HasMark(string file, string joinKey) => File.Exists(this[file]) && File.ReadAllBytes(this[file]).AsSpan().StartsWith(MarkOf(joinKey));
 }

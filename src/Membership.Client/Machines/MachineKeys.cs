@@ -2,57 +2,103 @@ using Membership.Protocol.Signing;
 
 namespace Membership.Client;
 
-/// <summary>A machine's key, and during a rotation the next one. Thread-safe.</summary>
-/// <param name="current">The key.</param>
-/// <param name="folder">The folder that stores the keys; null if the application owns the only one.</param>
-internal sealed class MachineKeys(NodeKey current, MachineFolder? folder) : IDisposable
+/// <summary>A machine's keys: the one that signs, the next one during a rotation, and the former ones that a restore can revive. Thread-safe.</summary>
+internal sealed class MachineKeys : IDisposable
 {
+    private const int FormerMax = 32;
+
     private readonly Lock _sync = new();
-    private volatile NodeKey _current = current;
+    private readonly KeyStore? _store;
+    private readonly List<StoredKey> _former = [];
+
+    // The keys in node.key and node.key.next.
+    private StoredKey? _stored;
+    private StoredKey? _pending;
+    private volatile NodeKey _current;
     private volatile NodeKey? _next;
-    private NodeKey? _former;
+
+    /// <summary>Uses a key that the application owns, and that cannot be rotated.</summary>
+    public MachineKeys(NodeKey key) => _current = key;
+
+    public MachineKeys(KeyStore store, StoredKey current, StoredKey? next, List<StoredKey> former) =>
+        (_store, _stored, _pending, _former, _current, _next) = (store, current, next, former, current.Key, next?.Key);
 
     /// <summary>The key that signs requests.</summary>
     public NodeKey Current => _current;
 
     /// <summary>The key of an unfinished rotation, which the registry may already have; null for none.</summary>
-    public NodeKey? Next { get => _next; init => _next = value; }
+    public NodeKey? Next => _next;
 
-    /// <summary>Returns the next key. A new one is on the disk before any host hears of it.</summary>
-    /// <exception cref="InvalidOperationException">The client has no folder.</exception>
-    public NodeKey Prepare()
-    {
-        if (folder is null) throw new InvalidOperationException("To rotate its key safely, the client must store it. Pass a folder to its constructor.");
-        lock (_sync) return _next ??= folder.CreateNextKey();
-    }
+    /// <summary>True when the machine has ever finished a rotation.</summary>
+    public bool HasFormer => _former.Count > 0;
 
-    /// <summary>Signs with the next key from now on, because a host has accepted it.</summary>
-    public void Adopt(NodeKey next)
+    /// <summary>Returns the other keys that a registry may have, the newest first. Only a restored cluster can have one that another has replaced.</summary>
+    /// <param name="cluster">The registry's cluster; null to omit the former keys.</param>
+    public NodeKey[] FindOthers(string? cluster)
     {
         lock (_sync)
         {
-            if (_next != next || _current == next) return;
-
-            // A request may still be signing with the replaced key.
-            _former?.Dispose();
-            (_former, _current) = (_current, next);
+            var former = _former.Where(key => cluster is not null && key.RetiredIn != cluster);
+            return [.. former.Prepend(_stored).Prepend(_pending).Select(static key => key?.Key).OfType<NodeKey>().Where(key => key != _current)];
         }
     }
 
-    /// <summary>Replaces the stored key with the adopted one.</summary>
-    public void Commit(NodeKey next)
+    /// <summary>Returns the next key. It is on the disk, and known to be able to replace the stored one, before any host hears of it.</summary>
+    /// <exception cref="InvalidOperationException">The client has no folder.</exception>
+    /// <exception cref="IOException">The stored key cannot be replaced.</exception>
+    public NodeKey Prepare()
+    {
+        if (_store is null) throw new InvalidOperationException("To rotate its key safely, the client must store it. Pass a folder to its constructor.");
+        lock (_sync)
+        {
+            _store.ProveReplaceable();
+            return _next = (_pending ??= _store.CreateNext()).Key;
+        }
+    }
+
+    /// <summary>Proves again that a key from an earlier run can replace the stored one. A rotation back to the stored key needs no disk.</summary>
+    /// <exception cref="IOException">It cannot.</exception>
+    public void Verify(NodeKey next)
     {
         lock (_sync)
         {
-            if (_next != next) return;
-            folder!.PromoteNextKey(next.PublicKey);
-            _next = null;
+            if (next == _pending?.Key) _store!.ProveReplaceable();
+        }
+    }
+
+    /// <summary>Signs with another of the keys, because a host has accepted it. Unless that is the newest, the machine must then rotate again.</summary>
+    /// <param name="rejected">The key that it replaces. If another request has replaced that one meanwhile, nothing happens.</param>
+    /// <param name="accepted">The key.</param>
+    /// <param name="cluster">The host's cluster.</param>
+    public void Switch(NodeKey rejected, NodeKey accepted, string cluster)
+    {
+        lock (_sync)
+        {
+            if (_current != rejected) return;
+            _current = accepted;
+            _next = _pending?.Key ?? (accepted == _stored!.Key ? null : _stored.Key);
+            if (accepted != _pending?.Key || _former.Exists(key => key.Key.PublicKey == _stored!.Key.PublicKey)) return;
+
+            _former.Insert(0, _stored! with { RetiredIn = cluster });
+            if (_former.Count <= FormerMax) return;
+            _former[^1].Dispose();
+            _former.RemoveAt(_former.Count - 1);
+        }
+    }
+
+    /// <summary>Stores the next key as the current one, if a host has accepted it.</summary>
+    public void Commit()
+    {
+        lock (_sync)
+        {
+            if (_current != _pending?.Key) return;
+            _store!.Promote(_current.PublicKey, _former);
+            (_stored, _pending, _next) = (_pending, null, null);
         }
     }
 
     public void Dispose()
     {
-        if (folder is null) return;
-        foreach (var key in new[] { _former, _current, _next }) key?.Dispose();
+        foreach (var key in _former.Append(_stored).Append(_pending)) key?.Dispose();
     }
 }

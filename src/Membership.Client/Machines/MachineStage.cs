@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using System.Text.Json;
 using Membership.Protocol.Commands;
 using Membership.Protocol.Signing;
 
@@ -95,8 +96,16 @@ internal sealed record MachineStage(MachineState State)
             Code.Suspended => MachineStatus.Suspended,
             _ => MachineStatus.Joining,
         };
-        var state = State with { Status = status, Node = denial.WaitingNode ?? State.Node };
+        var state = State with { Status = status, Node = denial.NamedNode ?? State.Node };
         return this with { State = state, JoinKey = status is MachineStatus.Joining ? JoinKeyStep.Presented : JoinKeyStep.Due };
+    }
+
+    /// <summary>Adopts what cannot wait for the end of a list: lost peers, and the lease that the machine must renew meanwhile.</summary>
+    public MachineStage Listing(PeerPages list, JsonElement page, string cluster)
+    {
+        var state = PeerPages.Revoke(State, page);
+        var next = HasNode ? this with { State = state } : Adopt(state with { Node = list.State.Node }, cluster);
+        return next.With(Following, failure: null) with { Lifetime = list.Lifetime };
     }
 
     /// <summary>Adopts a whole list. A new cluster id means a restore, which can bring back former values, and even a former node id.</summary>
@@ -105,7 +114,8 @@ internal sealed record MachineStage(MachineState State)
         var listed = list.State;
         var state = State with
         {
-            Peers = listed.Peers, Self = listed.Self, Machine = listed.Machine, Node = listed.Node, Cursor = listed.Cursor, IsCurrent = true,
+            Peers = listed.Peers, Self = listed.Self, Machine = listed.Machine, Node = listed.Node, Cursor = listed.Cursor,
+            IsCurrent = !list.IsCatchingUp,
         };
         var next = Adopt(state, cluster).Confirmed() with { Lifetime = list.Lifetime };
         if (IsRestoredAs(cluster)) next = next with { JoinKey = JoinKeyStep.Due };

@@ -34,7 +34,7 @@ public sealed record MachineState
     /// <summary>The position from which the stream continues these peers; null without a list.</summary>
     public string? Cursor { get; init; }
 
-    /// <summary>True while a stream is open and has delivered the whole list. It is not saved.</summary>
+    /// <summary>True while a stream is open and has delivered every peer. On a slow link, their values can still lag. It is not saved.</summary>
     /// <remarks>It turns false within about 20 seconds when the host cannot catch up with the leader, and after 25 seconds without an event.</remarks>
     [JsonIgnore]
     public bool IsCurrent { get; internal init; }

@@ -7,6 +7,7 @@ internal sealed class MachineTasks
 {
     public const string Rotating = "Rotating the key";
     public const string LoggingOut = "Logging out";
+    public const string Saving = "Saving the state";
 
     private const int RenewalsPerLifetime = 3;
     private const double JitterMax = 0.25;
@@ -51,7 +52,7 @@ internal sealed class MachineTasks
         _retries.RepeatAsync(LoggingOut, static now => now.IsLoggedOut, LeaveAsync),
         _options.JoinKey is null ? _retries.RepeatAsync("Waiting for a sign-in", static _ => false, AwaitReadmissionAsync) : Task.CompletedTask,
         _folder is null ? Task.CompletedTask : _retries.RepeatAsync(Rotating, HasNode, RotateAsync),
-        _folder is null ? Task.CompletedTask : _retries.RepeatAsync("Saving the state", static _ => true, SaveAsync));
+        _folder is null ? Task.CompletedTask : _retries.RepeatAsync(Saving, static _ => true, SaveAsync));
 
     /// <summary>Sends each value of a route, and the latest one again when the registry may have lost it.</summary>
     public async Task PublishAsync(string route)
@@ -59,18 +60,40 @@ internal sealed class MachineTasks
         // A frozen host can apply a request that has timed out, and so overwrite a later value.
         using var later = Time.CreateTimer(
             _ => _stage.Update(static now => now with { Generation = now.Generation + 1 }), state: null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        await _retries.RepeatAsync($"Publishing to {route}", HasNode, async succeeded =>
+        (string Json, int Generation) rejected = default;
+        await _retries.RepeatAsync($"Publishing to {route}", HasNode, SendChangesAsync, now => (now.Values[route].Json, now.Generation) != rejected)
+            .ConfigureAwait(false);
+
+        async Task SendChangesAsync(Action succeeded)
+        {
+            for ((Publication, int) sent = default; ; succeeded())
+            {
+                var now = await _stage.WaitAsync(IsDue, _stop).ConfigureAwait(false);
+                await SendAsync(now).ConfigureAwait(false);
+                sent = (now.Values[route], now.Generation);
+
+                bool IsDue(MachineStage next) => next.State.Status is MachineStatus.Member && (next.Values[route], next.Generation) != sent;
+            }
+        }
+
+        async Task SendAsync(MachineStage now)
         {
             try
             {
-                await PublishChangesAsync(route, succeeded).ConfigureAwait(false);
+                await _calls.SendAsNodeAsync(now, signer => _routes.PublishAsync(route, now.Values[route].Json, signer, _stop)).ConfigureAwait(false);
             }
             catch (TimeoutException)
             {
                 later.Change(SignatureLifetime, Timeout.InfiniteTimeSpan);
                 throw;
             }
-        }).ConfigureAwait(false);
+            catch (MembershipRequestException e) when (e.IsFinal && !e.Means(Meaning.EndsAccess))
+            {
+                rejected = (now.Values[route].Json, now.Generation);
+                e.WaitsForAdmin = true;
+                throw;
+            }
+        }
     }
 
     // While the machine has no node, the application sees no failures of the tasks that need one.
@@ -97,18 +120,6 @@ internal sealed class MachineTasks
 
     private bool LacksHostName(MachineStage now) =>
         _options.HostName is { } name && now is { HasNode: true, State: { IsCurrent: true, StoredHostName: { } stored } } && stored != name;
-
-    private async Task PublishChangesAsync(string route, Action succeeded)
-    {
-        for ((Publication, int) sent = default; ; succeeded())
-        {
-            var now = await _stage.WaitAsync(IsDue, _stop).ConfigureAwait(false);
-            await _calls.SendAsNodeAsync(now, signer => _routes.PublishAsync(route, now.Values[route].Json, signer, _stop)).ConfigureAwait(false);
-            sent = (now.Values[route], now.Generation);
-
-            bool IsDue(MachineStage next) => next.State.Status is MachineStatus.Member && (next.Values[route], next.Generation) != sent;
-        }
-    }
 
     private async Task RenewAsync(Action succeeded)
     {
@@ -161,25 +172,32 @@ internal sealed class MachineTasks
         var now = await _stage.WaitAsync(static next => next is { NextKey: not null, HasNode: true, State.Node: not null }, _stop).ConfigureAwait(false);
         var key = now.NextKey!;
         if (_keys.Next == key) await _calls.SendAsNodeAsync(now, SendAsync).ConfigureAwait(false);
-        _keys.Adopt(key);
-        _keys.Commit(key);
+        _keys.Commit();
         succeeded();
-        _stage.Update(next => next.NextKey == key ? next with { NextKey = null } : next);
+        _stage.Update(next => next.NextKey == key ? next with { NextKey = _keys.Next } : next);
 
-        Task SendAsync(Signer signer) => signer.Key == key ? Task.CompletedTask : _routes.RotateAsync(now.State.Node!.Value, key, signer, _stop);
+        async Task SendAsync(Signer signer)
+        {
+            if (signer.Key == key) return;
+            _keys.Verify(key);
+            await _routes.RotateAsync(now.State.Node!.Value, key, signer, _stop).ConfigureAwait(false);
+            _keys.Switch(signer.Key, key, _routes.Cluster);
+        }
     }
 
     private async Task LeaveAsync(Action succeeded)
     {
         var now = await _stage.WaitAsync(static next => next.State.Status is MachineStatus.Leaving, _stop).ConfigureAwait(false);
         await _follower.WaitForEnrolmentAsync().ConfigureAwait(false);
+        Exception? rejection = null;
         try
         {
             await _calls.SendAsync(key => _routes.LeaveAsync(new(key, new() { Cursor = now.CursorOfLogout }), _stop)).ConfigureAwait(false);
         }
         catch (MembershipRequestException e) when (e.Means(Meaning.UnknownSigner))
         {
-            // The machine has no node, for example because the response to an earlier attempt was lost.
+            // The machine has no node, for example because the response to an earlier attempt was lost. Or its node has a newer key, and stays.
+            if (e.NamedNode is not null) rejection = e;
         }
         catch (MembershipRequestException e) when (e.Code is Code.Suspended)
         {
@@ -188,8 +206,8 @@ internal sealed class MachineTasks
             return;
         }
 
-        var staysOut = _folder?.FinishLogout(_options.JoinKey) ?? true;
-        _stage.Update(next => next.LogoutEnded(staysOut ? MachineStatus.Left : MachineStatus.Joining));
+        var staysOut = _folder?.FinishLogout() ?? true;
+        _stage.Update(next => next.LogoutEnded(staysOut ? MachineStatus.Left : MachineStatus.Joining, rejection));
         succeeded();
     }
 
@@ -214,9 +232,13 @@ internal sealed class MachineTasks
     private async Task SaveAsync(Action succeeded)
     {
         var file = _folder!.State;
-        await _stage.WaitAsync(next => next.State.Peers != file.Saved.Peers || !next.State.HasOwnRecordOf(file.Saved), _stop).ConfigureAwait(false);
+        await _stage.WaitAsync(next => next.State.Peers != file.Saved.Peers || !next.State.HasOwnRecordOf(file.Saved) || RetriesSaving(next), _stop)
+            .ConfigureAwait(false);
         file.Save(() => _stage.Value.State);
         succeeded();
         await Task.Delay(SaveIntervalMin, Time, _stop).ConfigureAwait(false);
+
+        // A problem at the start lasts until the folder has proved to work.
+        static bool RetriesSaving(MachineStage now) => now.State.IsCurrent && now.Failures.ContainsKey(Saving);
     }
 }

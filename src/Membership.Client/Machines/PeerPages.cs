@@ -14,11 +14,22 @@ internal sealed class PeerPages(MachineState start, Func<JsonElement, NodeId> id
     /// <inheritdoc cref="MachineStage.Lifetime"/>
     public TimeSpan? Lifetime { get; private set; }
 
+    /// <summary>True when the list is complete, but the host has further peers to send.</summary>
+    public bool IsCatchingUp { get; private set; }
+
+    /// <summary>Returns the state that stays in use during a new list, without the peers that a page of that list revokes.</summary>
+    public static MachineState Revoke(MachineState old, JsonElement page)
+    {
+        var state = old with { Peers = old.Peers.RemoveRange(IdsIn(page.GetProperty(Field.Removed.Name))), IsCurrent = false };
+        if (!page.TryGetProperty(MachineFields.Kept, out var kept)) return state;
+        return state with { Peers = state.Peers.RemoveRange(state.Peers.Keys.Except(IdsIn(kept))), Cursor = page.GetProperty(MachineFields.KeptCursor).GetString() };
+    }
+
     /// <summary>Adds a page, and returns true when the list is complete.</summary>
     public bool Add(JsonElement page)
     {
         var peers = (IsSet(page, Field.Reset.Name) ? State.Peers.Clear() : State.Peers).ToBuilder();
-        foreach (var node in page.GetProperty(Field.Removed.Name).EnumerateArray()) peers.Remove(new NodeId(node.GetUInt32()));
+        peers.RemoveRange(IdsIn(page.GetProperty(Field.Removed.Name)));
         foreach (var peer in page.GetProperty(Field.Peers.Name).EnumerateArray()) peers[idOf(peer)] = Copy(peer);
         var next = State with { Peers = peers.ToImmutable(), Cursor = page.GetProperty(Field.Cursor.Name).GetString() };
         if (page.TryGetProperty(MachineFields.Machine, out var machine))
@@ -26,8 +37,11 @@ internal sealed class PeerPages(MachineState start, Func<JsonElement, NodeId> id
 
         State = page.TryGetProperty(Field.Self.Name, out var self) ? next with { Self = Copy(self) } : next;
         Lifetime = page.TryGetProperty(Field.LifetimeS.Name, out var seconds) ? TimeSpan.FromSeconds(seconds.GetUInt32()) : null;
+        IsCatchingUp = IsSet(page, MachineFields.CatchingUp);
         return !IsSet(page, Field.Partial.Name);
     }
+
+    private static IEnumerable<NodeId> IdsIn(JsonElement list) => list.EnumerateArray().Select(static id => new NodeId(id.GetUInt32()));
 
     private static bool IsSet(JsonElement page, string flag) => page.TryGetProperty(flag, out var value) && value.GetBoolean();
 

@@ -11,18 +11,25 @@ internal sealed partial class Retries(MachineClientOptions options, Watched<Mach
 
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan RejectedPauseMax = TimeSpan.FromMinutes(3);
+
+    // An agent that keeps changing a rejected value must not send it in a loop.
+    private static readonly TimeSpan ChangedPauseMax = TimeSpan.FromSeconds(2);
 
     // Caps Retry-After, because a proxy's maintenance page may ask for hours.
     private static readonly TimeSpan RetryAfterMax = TimeSpan.FromMinutes(1);
 
     // Kicked machines keep running, and must not load the hosts more than members do.
-    private TimeSpan DeniedPauseMax => options.JoinKey is null ? SignInPauseMax : TimeSpan.FromMinutes(3);
+    private TimeSpan DeniedPauseMax => options.JoinKey is null ? SignInPauseMax : RejectedPauseMax;
 
     [LoggerMessage(401, LogLevel.Warning, "The join key was rejected. The machine stays a member on its former terms: {Problem}")]
     public static partial void LogRejectedKey(ILogger logger, string problem);
 
     [LoggerMessage(402, LogLevel.Warning, "The saved state {File} is damaged or belongs to another key. The machine starts without it.")]
     public static partial void LogDiscardedState(ILogger logger, string file);
+
+    [LoggerMessage(403, LogLevel.Warning, "The machine starts without one of its files: {Problem}")]
+    public static partial void LogUnusableFile(ILogger logger, string problem);
 
     /// <summary>Logs, and ignores the logger's exceptions, such as on a full disk, because there is nowhere to report them.</summary>
     public static void Log(ILogger? logger, Action<ILogger> write)
@@ -41,10 +48,11 @@ internal sealed partial class Retries(MachineClientOptions options, Watched<Mach
     /// <param name="task">The name of the task.</param>
     /// <param name="matters">Returns false while the application need not see a failure of this task.</param>
     /// <param name="run">Gets an action that reports a success.</param>
-    public async Task RepeatAsync(string task, Func<MachineStage, bool> matters, Func<Action, Task> run)
+    /// <param name="endsPause">Returns true when a request that was rejected for good has changed; null if it cannot.</param>
+    public async Task RepeatAsync(string task, Func<MachineStage, bool> matters, Func<Action, Task> run, Func<MachineStage, bool>? endsPause = null)
     {
         var first = new BackOff(PauseMin, PauseMax, options.TimeProvider);
-        var firstAfterDenial = new BackOff(PauseMin, DeniedPauseMax, options.TimeProvider);
+        var firstAfterDenial = new BackOff(PauseMin, endsPause is null ? DeniedPauseMax : RejectedPauseMax, options.TimeProvider);
         var (backOff, afterDenial) = (first, firstAfterDenial);
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         while (!stop.IsCancellationRequested)
@@ -62,7 +70,7 @@ internal sealed partial class Retries(MachineClientOptions options, Watched<Mach
                 stage.Update(now => matters(now) ? now.With(task, e) : now);
                 Log(options.Logger, logger => LogFailure(logger, task, e.Message));
                 var demanded = e.RetryDelay ?? TimeSpan.Zero;
-                if (e.HasFailedJoin) await afterDenial.PauseAsync(stop);
+                if (e.WaitsForAdmin) await PauseAsync(afterDenial.Next(), endsPause).ConfigureAwait(false);
                 else await backOff.PauseAsync(stop, demanded < RetryAfterMax ? demanded : RetryAfterMax);
             }
         }
@@ -76,4 +84,13 @@ internal sealed partial class Retries(MachineClientOptions options, Watched<Mach
 
     [LoggerMessage(400, LogLevel.Warning, "{Task} failed, and will be retried: {Problem}")]
     private static partial void LogFailure(ILogger logger, string task, string problem);
+
+    private async Task PauseAsync(TimeSpan pause, Func<MachineStage, bool>? endsPause)
+    {
+        var least = endsPause is null || pause < ChangedPauseMax ? pause : ChangedPauseMax;
+        using var over = new CancellationTokenSource(least == pause ? Timeout.InfiniteTimeSpan : pause, options.TimeProvider);
+        using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop, over.Token);
+        Task changed = least == pause ? Task.CompletedTask : stage.WaitAsync(endsPause!, ends.Token);
+        await Task.WhenAll(Task.Delay(least, options.TimeProvider, stop), changed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
 }

@@ -5,7 +5,11 @@ namespace Membership.Client;
 /// <summary>Sends a machine's requests with whichever of its keys the registry has. Thread-safe.</summary>
 internal sealed class SignedCalls(MachineKeys keys, HostRoutes routes, Watched<MachineStage> stage, CancellationToken stop)
 {
+    // The cluster that has rejected all former keys. It is empty until a host has named one.
+    private volatile string _searched = "";
+
     /// <summary>Sends a request. If a rotation has replaced the key, even one whose response was lost, it sends the request again with the new key.</summary>
+    /// <remarks>If a restore has revived a former key, it uses that one, and begins the rotation again.</remarks>
     public async Task SendAsync(Func<NodeKey, Task> send)
     {
         while (true)
@@ -18,7 +22,7 @@ internal sealed class SignedCalls(MachineKeys keys, HostRoutes routes, Watched<M
             }
             catch (MembershipRequestException e) when (e.Means(Meaning.UnknownSigner) || e.Code is Code.KeyInUse)
             {
-                if (!await IsReplacedAsync(key).ConfigureAwait(false)) throw;
+                if (!await FindOtherKeyAsync(key).ConfigureAwait(false)) throw;
             }
         }
     }
@@ -41,19 +45,38 @@ internal sealed class SignedCalls(MachineKeys keys, HostRoutes routes, Watched<M
     public void UpdateFor(MachineStage sender, Func<MachineStage, MachineStage> change) =>
         stage.Update(now => now.Period == sender.Period ? change(now) : now);
 
-    // Adopts the next key only if the registry knows it. A removal blocks the old key, so a removed machine could otherwise enrol with the new one.
-    private async Task<bool> IsReplacedAsync(NodeKey rejected)
+    /// <summary>Finds a key that a restore has revived, before an enrolment would make the machine a new node.</summary>
+    public async Task FindFormerKeyAsync()
     {
-        if (keys.Next is not { } next || next == rejected || keys.Current != rejected) return keys.Current != rejected;
+        var key = keys.Current;
+        if (keys.HasFormer && !await IsKnownAsync(key).ConfigureAwait(false)) await FindOtherKeyAsync(key).ConfigureAwait(false);
+    }
+
+    // Adopts the next key only if the registry knows it. A removal blocks the old key, so a removed machine could otherwise enrol with the new one.
+    private async Task<bool> FindOtherKeyAsync(NodeKey rejected)
+    {
+        var cluster = routes.Cluster;
+        foreach (var other in keys.FindOthers(cluster == _searched ? null : cluster))
+        {
+            if (keys.Current != rejected) break;
+            if (await IsKnownAsync(other).ConfigureAwait(false)) keys.Switch(rejected, other, routes.Cluster);
+        }
+
+        if (keys.Current == rejected) _searched = cluster;
+        stage.Update(now => keys.Next is { } next && next != now.NextKey ? now with { NextKey = next } : now);
+        return keys.Current != rejected;
+    }
+
+    private async Task<bool> IsKnownAsync(NodeKey key)
+    {
         try
         {
-            await routes.RenewAsync(new(next, stage.Value.State), stop).ConfigureAwait(false);
-            keys.Adopt(next);
+            await routes.RenewAsync(new(key, stage.Value.State), stop).ConfigureAwait(false);
             return true;
         }
         catch (MembershipRequestException e) when (e.Means(Meaning.UnknownSigner))
         {
-            return keys.Current != rejected;
+            return false;
         }
     }
 }

@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using System.Collections.Immutable;
 using System.IO.Hashing;
 using System.Text.Json;
-using Membership.Client.Storage;
 
 namespace Membership.Client;
 
@@ -11,8 +10,10 @@ namespace Membership.Client;
 /// A record is its length (4 bytes), a hash (8 bytes) and a <see cref="SavedChange"/> as JSON. Each hash is seeded with the previous record's, and the first
 /// with the machine's public key. The file is replaced atomically at the first save of a run, and when the changes outgrow the snapshot.
 /// </remarks>
-internal sealed class StateFile(string file)
+internal sealed class StateFile(PrivateFiles files)
 {
+    public const string Name = "node.state";
+
     private const int HeaderBytes = sizeof(int) + sizeof(ulong);
     private const int ChangeBytesMin = 64 * 1024;
 
@@ -24,8 +25,6 @@ internal sealed class StateFile(string file)
     // The bytes that may still be appended; negative if the file must be replaced.
     private long _room = -1;
 
-    public string Path => file;
-
     /// <summary>The state in the file.</summary>
     public MachineState Saved => Volatile.Read(ref _saved);
 
@@ -33,8 +32,7 @@ internal sealed class StateFile(string file)
     public bool TryLoad(PublicKey key, PublicKey? next)
     {
         _key = key;
-        if (!File.Exists(file)) return true;
-        var content = File.ReadAllBytes(file);
+        if (files.Read(Name) is not { } content) return true;
         var state = Read(content, key) ?? (next is { } successor ? Read(content, successor) : null);
         _saved = state ?? new();
         return state is not null;
@@ -50,7 +48,7 @@ internal sealed class StateFile(string file)
             // A failed write can leave part of a record.
             var room = _room;
             _room = -1;
-            var change = room < 0 ? null : Encode(ChangeFrom(_saved, state), _hash);
+            var change = room < 0 || !files.MayAppend ? null : Encode(ChangeFrom(_saved, state), _hash);
 
             // A machine that has lost its peers should keep no copy of them.
             _room = change?.Length <= room && state.Cursor is not null ? room - Append(change) : Replace(state);
@@ -125,10 +123,7 @@ internal sealed class StateFile(string file)
 
     private int Append(byte[] record)
     {
-        using var content = new FileStream(file, FileMode.Open, FileAccess.Write, FileShare.Read, bufferSize: 0);
-        content.Seek(0, SeekOrigin.End);
-        content.Write(record);
-        DataSync.FlushAll(content);
+        files.Append(Name, record);
         _hash = HashIn(record);
         return record.Length;
     }
@@ -136,7 +131,7 @@ internal sealed class StateFile(string file)
     private long Replace(MachineState state)
     {
         var record = Encode(new(state, []), SeedOf(_key));
-        DurableFile.Replace(file, record, isPrivate: true);
+        files.Replace(Name, record);
         _hash = HashIn(record);
         return Math.Max(record.Length, ChangeBytesMin);
     }

@@ -9,8 +9,8 @@ namespace Membership.Client;
 /// <remarks>May I retry? See <see cref="MayRetry"/>.</remarks>
 public sealed class MembershipRequestException : Exception
 {
-    internal MembershipRequestException(Rejection reason, RequestId? requestId)
-        : base($"The request failed with {reason.CodeName}{(reason.Details is { } details ? $": {details}" : "")}. {Remedies.For(reason)}")
+    internal MembershipRequestException(Rejection reason, RequestId? requestId, string? remedy = null)
+        : base($"The request failed with {reason.CodeName}{(reason.Details is { } details ? $": {details}" : "")}. {remedy ?? Remedies.For(reason)}")
     {
         Code = reason.Code;
         CodeName = reason.CodeName;

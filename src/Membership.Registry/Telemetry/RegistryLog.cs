@@ -112,4 +112,9 @@ internal static partial class RegistryLog
     [OperatorAction("Correct the step or its cause, or kick the member. The host retries every 30 seconds.")]
     [LoggerMessage(319, LogLevel.Warning, "The enrolment steps of node {Node} in network {Network} failed. It has no address and no peers until they succeed.")]
     public static partial void EnrolmentStepsFailed(this ILogger logger, NodeId node, NetworkId network, Exception failure);
+
+    /// <summary>A machine has published a value that the registry rejects. A host logs each name and code once, for up to 256 of them.</summary>
+    [OperatorAction("Declare the value with `--writers holder` and enough `--max-bytes`, or fix the agent. Machines retry within three minutes.")]
+    [LoggerMessage(320, LogLevel.Warning, "The value {Name} of node {Node} was rejected with {Code}. Further rejections like it are not logged.")]
+    public static partial void ValueRejected(this ILogger logger, string name, NodeId node, string code);
 }

@@ -2,6 +2,7 @@ using System.Security.Claims;
 using System.Security.Cryptography;
 using System.Text.Encodings.Web;
 using Membership.Client;
+using Membership.Protocol.Machines;
 using Membership.Queries;
 using Membership.Registry;
 using Membership.Registry.Admission;
@@ -71,7 +72,7 @@ internal sealed class NodeSignatureHandler(
         var read = await reading;
         if (read.Code == Code.Unavailable) return Unavailable;
         if (PeerRequests.IsForOtherRegistry(Context, replica, isSignerKnown: read.Answer is not null)) return OtherRegistry;
-        if (read.Answer is not { } signer) return Unknown;
+        if (read.Answer is not { } signer) return DescribeUnknown(key);
         NodeClaims.Add(identity, signer.Node, signer.KeyVersion);
         _signer = signer;
         return null;
@@ -104,6 +105,17 @@ internal sealed class NodeSignatureHandler(
             _ => Unavailable,
         };
     }
+
+    // A machine tries its former keys if the cluster is a restored one, and tells its user if its node has a newer key.
+    private Refusal DescribeUnknown(PublicKey key)
+    {
+        Response.Headers[MachineHeaders.Cluster] = replica.ClusterId;
+        if (replica.Read(key, FindNodeOfFormerKey) is { } node) Response.Headers[MachineHeaders.Node] = $"{node}";
+        return Unknown;
+    }
+
+    private static NodeId? FindNodeOfFormerKey(MembershipState state, PublicKey key) =>
+        state.Tables.KeyHolders.TryGetValue(key, out var holder) && state.Tables.TryGetNode(holder.Node, out var node) && node.PublicKey != key ? holder.Node : null;
 
     private static QueryResult<Signer> FindSigner(MembershipState state, (PublicKey Key, long Now) of)
     {

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Membership.Client;
@@ -25,7 +26,9 @@ internal sealed class MachineEndpoint
 {
     // A node may lack an address in thousands of networks. Its client renews again at once for the rest.
     private const int AllocationsPerRenewalMax = 256;
+    private const int RejectedValuesMax = 256;
 
+    private readonly ConcurrentDictionary<(string Name, Code Code), bool> _rejectedValues = [];
     private readonly Lazy<MembershipReplica> _replica;
     private readonly ILogger _logger;
     private readonly HostOptions _host;
@@ -88,7 +91,7 @@ internal sealed class MachineEndpoint
         Confirm(context);
     }
 
-    public Task ClaimAsync(HttpContext context) => ChangeAsync(context, async change =>
+    public Task ClaimAsync(HttpContext context) => PayAndChangeAsync(context, async change =>
     {
         var hostName = (await ReadJsonAsync(context)).GetString() ?? "";
         if (ClaimHostName.CheckHostName(hostName) is { } fault)
@@ -99,12 +102,20 @@ internal sealed class MachineEndpoint
     public async Task PublishAsync(HttpContext context)
     {
         var name = context.GetRouteValue(MachineRoutes.NameParameter) as string ?? "";
-        await ChangeAsync(context, async change =>
+        var code = await PayAndChangeAsync(context, async change =>
         {
             var body = await ReadJsonAsync(context);
             ValueContent content = body.ValueKind is JsonValueKind.String ? body.GetString()! : ValueContent.FromJson(body.GetRawText());
+            if (content.Kind is ValueKind.Json && !Protocol.Json.ValueJson.IsValid(content.Bytes.Span))
+                throw new JsonException("The value is nested too deeply.");
             change.SetValue(context.User.GetNode(), name, content);
         });
+
+        // The machine chooses the name, so the number of lines is limited too.
+        if (code is not { } cause || cause.Row().MayRetry) return;
+        var shown = NameRules.IsValueName(name) ? name : "with an invalid name";
+        if (_rejectedValues.Count < RejectedValuesMax && _rejectedValues.TryAdd((shown, cause), true))
+            _logger.ValueRejected(shown, context.User.GetNode(), cause.ToName());
     }
 
     public Task RotateAsync(HttpContext context) => ChangeAsync(context, async change =>
@@ -128,7 +139,16 @@ internal sealed class MachineEndpoint
 
     private static IMembership RegistryOf(HttpContext context) => context.RequestServices.GetRequiredService<IMembership>();
 
-    private async Task ChangeAsync(HttpContext context, Func<Transaction, Task> addStep)
+    // A write in this process is charged to the machine, but only the gate checks its budget. A logout and a rotation must work even in debt.
+    private async Task<Code?> PayAndChangeAsync(HttpContext context, Func<Transaction, Task> addStep)
+    {
+        var gate = context.RequestServices.GetRequiredService<RegistryHandlers>().Gate;
+        using var permit = await gate.EnterAsync(context.User.GetActor(), signed: null, RequestOrigin.SourceOf(context), new() { Works = true }, context.RequestAborted);
+        return await ChangeAsync(context, permit.Refusal is { } refusal ? _ => throw new MembershipRequestException(Rejection.From(refusal), requestId: null) : addStep);
+    }
+
+    // Returns the code of a rejection.
+    private async Task<Code?> ChangeAsync(HttpContext context, Func<Transaction, Task> addStep)
     {
         context.Response.Headers[MachineHeaders.Cluster] = Replica.ClusterId;
         try
@@ -137,10 +157,12 @@ internal sealed class MachineEndpoint
             await ReadStepAsync(change);
             (await RegistryOf(context).As(context.User.GetActor()).RunTransactionAsync(change)).Require();
             Confirm(context);
+            return null;
         }
         catch (MembershipRequestException e)
         {
             await Problem.Of(e).ExecuteAsync(context);
+            return e.Code;
         }
 
         async Task ReadStepAsync(Transaction change)

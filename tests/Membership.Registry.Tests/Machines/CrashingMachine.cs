@@ -6,7 +6,7 @@ namespace Membership.Registry.Tests.Machines;
 internal sealed class CrashingMachine : IAsyncDisposable
 {
     // A file that can be renamed comes before its new name, so the copy is a state that the folder has had.
-    private static readonly string[] Files = ["node.key.next", "node.leaving", "node.key", "node.left", "node.state"];
+    private static readonly string[] Files = ["node.key.next", "node.leaving", "node.key", "node.key.former", "node.left", "node.state"];
 
     private readonly TestFolder _folders = new();
     private readonly Func<MachineClientOptions> _options;

@@ -44,7 +44,8 @@ public sealed class MachineFolderTests : IDisposable
         await machine.RotateKeyAsync();
         await machine.LeaveAsync();
 
-        Assert.Equal(["node.joined", "node.key", "node.left", "node.lock", "node.state"], Directory.GetFiles(Home).Select(Path.GetFileName).Order());
+        string[] expected = ["node.joined", "node.key", "node.key.former", "node.left", "node.lock", "node.state"];
+        Assert.Equal(expected, Directory.GetFiles(Home).Select(Path.GetFileName).Order());
         if (OperatingSystem.IsWindows()) return;
         foreach (var file in Directory.GetFiles(Home)) Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(file));
     }
@@ -64,6 +65,71 @@ public sealed class MachineFolderTests : IDisposable
 
         File.Delete(KeyFile);
         await using var machine = await ConnectAsync();
+    }
+
+    [Fact]
+    public async Task It_reads_a_key_in_PEM_as_the_CLI_writes_it()
+    {
+        using var key = NSec.Cryptography.Key.Create(NSec.Cryptography.SignatureAlgorithm.Ed25519, KeyFiles.Exportable);
+        Directory.CreateDirectory(Home);
+        await File.WriteAllBytesAsync(KeyFile, key.Export(NSec.Cryptography.KeyBlobFormat.PkixPrivateKeyText));
+
+        await using var machine = Start();
+
+        Assert.Equal(key.PublicKey.Export(NSec.Cryptography.KeyBlobFormat.RawPublicKey), machine.PublicKey.ToArray());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_key_that_is_a_link_is_not_rotated_and_no_host_hears_of_it(bool isHard)
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux reports hard links.");
+        await (await ConnectAsync()).DisposeAsync();
+        File.Move(KeyFile, _folder["lasting"]);
+        _ = isHard ? File.CreateHardLink(KeyFile, _folder["lasting"]) : File.CreateSymbolicLink(KeyFile, _folder["lasting"]);
+        await using var machine = await ConnectAsync();
+
+        Assert.Contains("cannot be replaced", (await Assert.ThrowsAsync<IOException>(() => machine.RotateKeyAsync())).Message, StringComparison.Ordinal);
+
+        Assert.Equal((0, false), (_host.Count("/me/key"), File.Exists(KeyFile + ".next")));
+    }
+
+    [Fact]
+    public async Task Former_keys_are_bounded_and_are_not_tried_while_the_cluster_stays_the_same()
+    {
+        _host.Cluster = "first";
+        await using var machine = await ConnectAsync();
+        for (var i = 0; i < 34; i++) await machine.RotateKeyAsync();
+        Assert.Equal(32, (await File.ReadAllLinesAsync(KeyFile + ".former")).Length);
+        var signers = new System.Collections.Concurrent.ConcurrentBag<string>();
+        _host.Reject = request =>
+        {
+            if (request.Headers.TryGetValues("Signature-Input", out var input)) signers.Add(input.Single().Split("keyid=")[1]);
+            return ScriptedHost.Coded(HttpStatusCode.Unauthorized, request.RequestUri!.AbsolutePath is "/enrol" ? "join_token_invalid" : "unknown_signer");
+        };
+
+        await _host.CloseAsync();
+        await _host.Time.RunUntilAsync(() => _host.Count("/enrol") >= 3, TimeSpan.FromSeconds(1), "the enrolments");
+
+        Assert.Single(signers.Distinct());
+    }
+
+    [Theory]
+    [InlineData("node.state")]
+    [InlineData("node.key")]
+    public async Task A_logout_that_no_host_confirms_ends_with_the_move_to_another_registry(string deleted)
+    {
+        await using var first = await ConnectAsync();
+        _host.Reject = _ => _host.Requests.Last().Cursor is null ? null : ScriptedHost.Coded(HttpStatusCode.Unauthorized, "wrong_cluster");
+        _ = first.LeaveAsync();
+        Assert.Contains("delete node.state", (await Wait.ForAsync(() => first.Current.Failure, "the rejection")).Message, StringComparison.Ordinal);
+        await first.DisposeAsync();
+        File.Delete(Path.Combine(Home, deleted));
+
+        await using var moved = Start("another");
+
+        await Wait.UntilAsync(() => moved.Current.IsCurrent, "the new registry's list");
     }
 
     [Fact]
@@ -287,7 +353,7 @@ public sealed class MachineFolderTests : IDisposable
     private StateFile OpenState()
     {
         Directory.CreateDirectory(Home);
-        var file = new StateFile(StatePath);
+        var file = new StateFile(new(Home));
         file.TryLoad(Owner, next: null);
         return file;
     }

@@ -49,7 +49,7 @@ public sealed class MachineLifeTests : IDisposable
 
         Task WaitForSaveAsync()
         {
-            var file = new StateFile(Path.Combine(_folder["agent"], "node.state"));
+            var file = new StateFile(new(_folder["agent"]));
             return _host.Time.RunUntilAsync(
                 () => file.TryLoad(machine.PublicKey, next: null) && file.Saved == machine.Current, TimeSpan.FromMilliseconds(5), "the save");
         }
@@ -59,14 +59,14 @@ public sealed class MachineLifeTests : IDisposable
     public async Task A_burst_of_changes_is_saved_once_after_a_second()
     {
         await using var machine = await ConnectAsync();
-        var file = new StateFile(Path.Combine(_folder["agent"], "node.state"));
-        await Wait.UntilAsync(() => File.Exists(file.Path), "the first save");
-        var saved = await File.ReadAllBytesAsync(file.Path);
+        var file = new StateFile(new(_folder["agent"]));
+        await Wait.UntilAsync(() => File.Exists(Path.Combine(_folder["agent"], StateFile.Name)), "the first save");
+        var saved = await File.ReadAllBytesAsync(Path.Combine(_folder["agent"], StateFile.Name));
 
         for (var node = 2; node <= 20; node++) await _host.SendAsync($$"""{"peers":[{"node":{{node}}}],"removed":[],"cursor":"{{node}}"}""");
         await Wait.UntilAsync(() => machine.Current.Cursor == "20", "the pages");
 
-        Assert.Equal(saved, await File.ReadAllBytesAsync(file.Path));
+        Assert.Equal(saved, await File.ReadAllBytesAsync(Path.Combine(_folder["agent"], StateFile.Name)));
         Assert.Equal(1, await _host.Time.SkipPauseAsync());
         await Wait.UntilAsync(() => file.TryLoad(machine.PublicKey, next: null) && file.Saved.Peers.Count == 20, "the second save");
     }

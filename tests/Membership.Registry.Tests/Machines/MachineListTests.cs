@@ -34,6 +34,40 @@ public sealed class MachineListTests : IDisposable
         Assert.Equal(("half", "1 8"), (_host.Requests.Last().Cursor, PeersOf(machine)));
     }
 
+    [Fact]
+    public async Task During_a_list_the_machine_is_not_current_and_drops_lost_peers_and_follows_a_shorter_lease()
+    {
+        await using var machine = await ConnectAsync();
+        await SendAsync(machine, """ "peers":[{"node":2},{"node":3}],"removed":[] """);
+
+        await _host.SendAsync("""{"reset":true,"partial":true,"peers":[{"node":8}],"removed":[],"cursor":"a","kept":[2,3,8],"kept_cursor":"old"}""");
+        await _host.SendAsync("""{"partial":true,"peers":[],"removed":[2],"cursor":"b","lifetime_s":30}""");
+
+        await Wait.UntilAsync(() => PeersOf(machine) == "3", "the losses");
+        Assert.Equal((false, "old"), (machine.Current.IsCurrent, machine.Current.Cursor));
+        var began = _host.Time.GetUtcNow();
+        await _host.Time.RunUntilAsync(() => _host.Count("/me/renewal") > 0, TimeSpan.FromSeconds(1), "a renewal");
+        Assert.InRange(_host.Requests.Last().At - began, TimeSpan.Zero, TimeSpan.FromSeconds(20));
+    }
+
+    [Fact]
+    public async Task A_rejected_value_is_retried_after_minutes_unless_it_changes()
+    {
+        await using var machine = await ConnectAsync();
+        _host.Reject = request => request.Method == HttpMethod.Put ? ScriptedHost.Coded(HttpStatusCode.Forbidden, "admin_required") : null;
+        machine.Publish("at", "1");
+        await PassUntilAsync(() => _host.Count("/at") == 12);
+        var times = _host.Requests.Where(request => request.Uri.AbsolutePath is "/at").Select(request => request.At).ToList();
+        Assert.True(times[^1] - times[^2] >= TimeSpan.FromSeconds(90));
+
+        machine.Publish("at", "2");
+
+        await PassUntilAsync(() => _host.Count("/at") == 13);
+        Assert.True(_host.Requests.Last(request => request.Uri.AbsolutePath is "/at").At - times[^1] < TimeSpan.FromSeconds(90));
+
+        Task PassUntilAsync(Func<bool> condition) => _host.Time.RunUntilAsync(condition, TimeSpan.FromSeconds(2), "the publications");
+    }
+
     [Theory]
     [InlineData("""{"code":"role_required"}""", "1")]
     [InlineData("""{"code":"invalid_argument","field":"cursor"}""", null)]

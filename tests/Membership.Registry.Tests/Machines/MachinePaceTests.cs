@@ -121,7 +121,6 @@ public sealed class MachinePaceTests : IDisposable
     [Theory]
     [InlineData(Renewal)]
     [InlineData("/peers")]
-    [InlineData("/at")]
     public async Task A_member_keeps_short_retries_after_a_lasting_rejection(string route)
     {
         _host.Reject = request => request.RequestUri!.AbsolutePath == route ? ScriptedHost.Coded(HttpStatusCode.Forbidden, "not_authorized") : null;

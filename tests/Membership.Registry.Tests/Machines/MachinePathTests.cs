@@ -306,7 +306,7 @@ public sealed class MachinePathTests : IDisposable
         var moves = new HashSet<(Uri From, Uri To)>();
         for (var machine = 0; machine < 200; machine++)
         {
-            using var hosts = new HostHandler(new(_key, folder: null), _host.Options(ThreeHosts));
+            using var hosts = new HostHandler(new(_key), _host.Options(ThreeHosts));
             hosts.Leave(hosts.Home);
             moves.Add((hosts.Home.Url, hosts.Current.Url));
         }

@@ -252,7 +252,7 @@ public sealed class MachineRetryTests : IDisposable
     [Fact]
     public async Task A_late_rejection_from_before_a_new_enrolment_does_not_end_the_access()
     {
-        using var keys = new MachineKeys(_key, folder: null);
+        using var keys = new MachineKeys(_key);
         var options = _host.Options("https://a.invalid");
         using var hosts = new HostHandler(keys, options);
         var former = MachineStage.Started(new() { Cursor = "former" });

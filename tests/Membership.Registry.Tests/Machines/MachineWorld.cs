@@ -31,6 +31,7 @@ internal sealed class MachineWorld : IAsyncDisposable
     private readonly TestFolder _folder = new();
     private ReplicaGroup _group = null!;
     private int _steps;
+    private int _restores;
 
     /// <summary>The registry's clock.</summary>
     public ShiftedTime Clock { get; } = new();
@@ -75,12 +76,12 @@ internal sealed class MachineWorld : IAsyncDisposable
         Timers.Advance(time);
     }
 
-    public async Task<Backup> BackUpAsync() => Backup.Write(await _group[Id].ReadAsync(), _folder["backup"]);
+    public async Task<Backup> BackUpAsync() => Backup.Write(await _group[Id].ReadAsync(), _folder[$"backup-{Guid.NewGuid()}"]);
 
     public async Task RestoreAsync(Backup backup)
     {
         await StopAsync();
-        await ServeAsync("restored", backup);
+        await ServeAsync($"restored-{++_restores}", backup);
     }
 
     public async ValueTask DisposeAsync()

@@ -18,6 +18,8 @@ internal sealed class ScriptedHost : HttpMessageHandler
 
     public ConcurrentQueue<(Uri Uri, DateTimeOffset At, string? Cursor, string Headers)> Requests { get; } = [];
 
+    public string Cluster { get; set; } = "";
+
     public int? Lifetime { get; set; }
 
     public Func<HttpRequestMessage, HttpResponseMessage?> Reject { get; set; } = _ => null;
@@ -67,9 +69,9 @@ internal sealed class ScriptedHost : HttpMessageHandler
         return new() { Content = new StreamContent(_stream.Reader.AsStream()) { Headers = { ContentType = new("text/event-stream") } } };
     }
 
-    private static HttpResponseMessage Confirm()
+    private HttpResponseMessage Confirm()
     {
-        var response = new HttpResponseMessage { Content = new StringContent("welcome"), Headers = { { MachineHeaders.Cluster, "" } } };
+        var response = new HttpResponseMessage { Content = new StringContent("welcome"), Headers = { { MachineHeaders.Cluster, Cluster } } };
         response.Headers.Add(MachineHeaders.Node, "7");
         response.Headers.Add(MachineHeaders.Network, "1");
         return response;

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Microsoft.Win32.SafeHandles;
 
 #if CLIENT
 namespace Membership.Client.Storage;
@@ -30,6 +31,9 @@ internal sealed class PendingFile : IDisposable
 
     /// <summary>The content. It can also be read.</summary>
     public Stream Content => _content;
+
+    /// <summary>The open file.</summary>
+    public SafeFileHandle Handle => _content.SafeFileHandle;
 
     /// <summary>The full path of the file until its commit.</summary>
     public string TemporaryPath => _content.Name;
