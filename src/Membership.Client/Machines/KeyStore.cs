@@ -20,9 +20,9 @@ internal sealed record StoredKey(NodeKey Key, byte[] Seed) : IDisposable
 }
 
 /// <summary>The key files in a machine's folder. DESIGN.md explains the order of their writes.</summary>
-internal sealed class KeyStore(PrivateFiles files, StateFile state)
+internal sealed class KeyStore(MachineFiles files, StateFile state)
 {
-    private const string Current = PrivateFiles.Key;
+    private const string Current = MachineFiles.Key;
     private const string Next = "node.key.next";
     private const string Former = "node.key.former";
 
@@ -62,7 +62,7 @@ internal sealed class KeyStore(PrivateFiles files, StateFile state)
             if (files.IsLink(Current)) throw new IOException("It is a link.");
             files.Replace(Current, files.Read(Current) ?? throw new IOException("It is missing."));
         }
-        catch (Exception e) when (PrivateFiles.IsFailure(e))
+        catch (Exception e) when (MachineFiles.IsFailure(e))
         {
             throw new IOException(
                 $"The key is not rotated, because {files[Current]} cannot be replaced. It must be an ordinary file in a writable folder. {e.Message}", e);

@@ -201,7 +201,7 @@ public sealed class MachineClient : IAsyncDisposable
         {
             if (_folder is not null && _folder.State.Saved != Current) _folder.State.Save(() => Current);
         }
-        catch (Exception e) when (PrivateFiles.IsFailure(e))
+        catch (Exception e) when (MachineFiles.IsFailure(e))
         {
             // The file keeps an earlier state, as after a crash.
         }

@@ -13,7 +13,7 @@ internal sealed class MachineFolder : IDisposable
     private const string Leaving = "node.leaving";
     private const string Left = "node.left";
 
-    private readonly PrivateFiles _files;
+    private readonly MachineFiles _files;
     private readonly ILogger? _logger;
     private readonly string? _joinKey;
     private FileStream? _lock;
@@ -38,10 +38,10 @@ internal sealed class MachineFolder : IDisposable
     public MachineKeys OpenKeys()
     {
         // Without a lock file, as on a disk that has always been read-only, the agents lock the key.
-        if (_lock is null) _files.TryLock(PrivateFiles.Key, mayCreate: false)?.Dispose();
+        if (_lock is null) _files.TryLock(MachineFiles.Key, mayCreate: false)?.Dispose();
         var store = new KeyStore(_files, State);
         var current = store.Open();
-        _lock ??= _files.TryLock(PrivateFiles.Key, mayCreate: false);
+        _lock ??= _files.TryLock(MachineFiles.Key, mayCreate: false);
 
         StoredKey? next = null;
         List<StoredKey> former = [];
@@ -76,7 +76,7 @@ internal sealed class MachineFolder : IDisposable
             var mark = _joinKey is null ? _files.Read(Joined) ?? MarkOf("") : MarkOf(_joinKey);
             _files.Replace(Leaving, [.. mark, .. Encoding.UTF8.GetBytes(cursor ?? "")]);
         }
-        catch (Exception e) when (PrivateFiles.IsFailure(e))
+        catch (Exception e) when (MachineFiles.IsFailure(e))
         {
             Storage.DurableFile.Discard(_files[Leaving]);
             throw new IOException($"The machine stays logged in, because {_files[Leaving]} cannot be written. {e.Message}", e);
@@ -123,7 +123,7 @@ internal sealed class MachineFolder : IDisposable
         {
             use();
         }
-        catch (Exception e) when (PrivateFiles.IsFailure(e) || e is InvalidDataException or JsonException)
+        catch (Exception e) when (MachineFiles.IsFailure(e) || e is InvalidDataException or JsonException)
         {
             Problem ??= e;
             Retries.Log(_logger, logger => Retries.LogUnusableFile(logger, e.Message));

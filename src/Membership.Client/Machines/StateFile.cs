@@ -10,7 +10,7 @@ namespace Membership.Client;
 /// A record is its length (4 bytes), a hash (8 bytes) and a <see cref="SavedChange"/> as JSON. Each hash is seeded with the previous record's, and the first
 /// with the machine's public key. The file is replaced atomically at the first save of a run, and when the changes outgrow the snapshot.
 /// </remarks>
-internal sealed class StateFile(PrivateFiles files)
+internal sealed class StateFile(MachineFiles files)
 {
     public const string Name = "node.state";
 

@@ -3,7 +3,7 @@ using Membership.Client.Storage;
 namespace Membership.Client;
 
 /// <summary>Every file operation in a machine's folder. A new file is private, and each change is on the disk when its method returns.</summary>
-internal sealed class PrivateFiles
+internal sealed class MachineFiles
 {
     public const string Key = "node.key";
 
@@ -17,7 +17,7 @@ internal sealed class PrivateFiles
 
     /// <param name="folder">The folder, which is created if needed.</param>
     /// <param name="probe">Gets the file's name before and after each operation, so that a test can make it fail.</param>
-    public PrivateFiles(string folder, Action<string>? probe = null)
+    public MachineFiles(string folder, Action<string>? probe = null)
     {
         (_folder, _probe) = (DurableFolder.Create(folder), probe);
         if (!Environment.IsPrivilegedProcess) return;
