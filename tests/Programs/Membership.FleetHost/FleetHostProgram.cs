@@ -9,7 +9,8 @@ using Microsoft.AspNetCore.Mvc;
 
 namespace Membership.FleetHost;
 
-/// <summary>The control plane of the embedded soak test. It trusts the node id in a route, where a real host would authenticate its agents.</summary>
+/// <summary>The control plane of the embedded soak test, and with <c>ServesMachines</c> that of the benchmark <c>connected</c>.</summary>
+/// <remarks>The soak test's routes trust the node id in their path, where a real host would authenticate its agents.</remarks>
 internal static class FleetHostProgram
 {
     public const string Endpoint = "endpoint";
@@ -29,7 +30,8 @@ internal static class FleetHostProgram
         app.UseForwardedHeaders(new() { ForwardedHeaders = ForwardedHeaders.All });
         app.UseAuthentication();
         app.UseAuthorization();
-        MapRoutes(app.MapGroup("").WithMembershipProblems(), app.Services.GetRequiredService<IMembership>());
+        if (builder.Configuration.GetValue<bool>("ServesMachines")) app.MapMembershipMachines();
+        else MapRoutes(app.MapGroup("").WithMembershipProblems(), app.Services.GetRequiredService<IMembership>());
         return await app.RunReplicaAsync();
     }
 

@@ -24,8 +24,8 @@ internal static class ConnectedBenchmark
         Result? ours, theirs;
         try
         {
-            ours = options.Wants("hosts") ? await MeasureAsync("hosts", await FleetHosts.StartAsync(options, tls), tls, options) : null;
-            theirs = options.Wants("etcd") ? await MeasureAsync(EtcdGroup.Version, await EtcdServers.StartAsync(options, tls), tls, options) : null;
+            ours = options.Wants("hosts") ? await MeasureAsync("hosts", async () => await FleetHosts.StartAsync(options, tls), tls, options) : null;
+            theirs = options.Wants("etcd") ? await MeasureAsync(EtcdGroup.Version, async () => await EtcdServers.StartAsync(options, tls), tls, options) : null;
         }
         finally
         {
@@ -47,20 +47,11 @@ internal static class ConnectedBenchmark
         }
     }
 
-    private static async Task<Result> MeasureAsync(string name, IConnectedServers started, CertificateFolder tls, Options options)
+    private static async Task<Result> MeasureAsync(string name, Func<Task<IConnectedServers>> start, CertificateFolder tls, Options options)
     {
-        await using var servers = started;
+        await using var servers = await start();
         await using var fleet = new ConnectedFleet(name, servers, tls);
-        var (clients, empty, clock) = (options.Clients(options.IsQuick ? 3_000 : 12_000), fleet.ServerBytes, Stopwatch.StartNew());
-        await fleet.StartAsync(clients);
-        Console.WriteLine($"{name}: {clients} clients are current after {clock.Elapsed.TotalSeconds:0} s");
-
-        // In a full run, every client renews once.
-        var (busy, idle) = (fleet.ServerSeconds, options.IsQuick ? options.Run : ConnectedClient.Lease / 3);
-        await Task.Delay(idle);
-        var (cores, bytes) = ((fleet.ServerSeconds - busy) / idle.TotalSeconds, fleet.ServerBytes);
-        Console.WriteLine($"{name} at rest: {cores:0.000} cores, and {bytes >> 20} MiB, of which {empty >> 20} MiB without clients");
-        var result = new Result(1e6 * cores / clients, (bytes - empty) / 1024.0 / clients);
+        var result = await MeasureRestAsync(name, fleet, start, options);
         while (result.Removals.Count < Removals) result.Removals.Add(await fleet.TimeRemovalAsync(Random.Shared.Next(fleet.Groups)));
         Console.WriteLine($"{name}, removals: {new Spread(result.Removals).ToText("0.0")} ms");
 
@@ -76,6 +67,25 @@ internal static class ConnectedBenchmark
         }
 
         return result;
+    }
+
+    // An empty cluster of the same age runs beside the measured one, because both systems use CPU time and grow without any client.
+    private static async Task<Result> MeasureRestAsync(string name, ConnectedFleet fleet, Func<Task<IConnectedServers>> start, Options options)
+    {
+        await using var empty = await start();
+        var (clients, clock) = (options.Clients(options.IsQuick ? 3_000 : 12_000), Stopwatch.StartNew());
+        await fleet.StartAsync(clients);
+        Console.WriteLine($"{name}: {clients} clients are current after {clock.Elapsed.TotalSeconds:0} s");
+
+        // In a full run, every client renews once.
+        var (busy, emptyBusy, rest) = (fleet.ServerSeconds, EmptySeconds(), options.IsQuick ? options.Run : ConnectedClient.Lease / 3);
+        await Task.Delay(rest);
+        var (cores, emptyCores) = ((fleet.ServerSeconds - busy) / rest.TotalSeconds, (EmptySeconds() - emptyBusy) / rest.TotalSeconds);
+        var (bytes, emptyBytes) = (fleet.ServerBytes, empty.ProcessIds.Sum(ProcessUsage.ResidentBytesOf));
+        Console.WriteLine($"{name} at rest: {cores:0.000} cores and {bytes >> 20} MiB. An empty cluster: {emptyCores:0.000} cores and {emptyBytes >> 20} MiB");
+        return new(1e6 * (cores - emptyCores) / clients, (bytes - emptyBytes) / 1024.0 / clients);
+
+        double EmptySeconds() => empty.ProcessIds.Sum(ProcessUsage.CpuSecondsOf);
     }
 
     private static async Task CrashLeaderAsync(IConnectedServers servers, ConnectedFleet fleet, Result result)
@@ -107,8 +117,8 @@ internal static class ConnectedBenchmark
         return start;
     }
 
-    /// <param name="Cpu">The servers' CPU time per client and second.</param>
-    /// <param name="Memory">The growth of the servers' resident memory per client.</param>
+    /// <param name="Cpu">The servers' CPU time per client and second, beyond that of an empty cluster.</param>
+    /// <param name="Memory">The servers' resident memory per client, beyond that of an empty cluster.</param>
     private sealed record Result(double Cpu, double Memory)
     {
         /// <summary>The times until a group knows of a removal.</summary>

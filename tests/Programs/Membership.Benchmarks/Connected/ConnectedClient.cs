@@ -17,6 +17,9 @@ internal abstract class ConnectedClient(int index, SslStreamCertificateContext? 
     /// <summary>Both systems renew after a third of this time.</summary>
     public static readonly TimeSpan Lease = TimeSpan.FromMinutes(15);
 
+    // The mean time after which a client publishes another endpoint, as a laptop that moves does.
+    private static readonly TimeSpan MoveInterval = TimeSpan.FromHours(1);
+
     // The clients must cost less than the servers, so they skip the check of the chain. The handshake is the same for a server.
     private static readonly X509ChainPolicy Unchecked = new()
     {
@@ -48,6 +51,11 @@ internal abstract class ConnectedClient(int index, SslStreamCertificateContext? 
 
     /// <summary>Returns the time since which the client has had this number of peers; null if it has another.</summary>
     public long? HasPeersSince(int peers) => _change.Peers == peers ? _change.At : null;
+
+    protected static string NewEndpoint() => $"192.0.2.1:{Random.Shared.Next(10_000, 60_000)}";
+
+    /// <summary>Returns at the next move. The intervals are exponential, so the fleet's rate is steady from the start.</summary>
+    protected static Task WaitForMoveAsync() => Task.Delay(MoveInterval * -Math.Log(1 - Random.Shared.NextDouble()));
 
     protected void Report(bool isCurrent, int peers)
     {

@@ -18,6 +18,7 @@ internal sealed class ConnectedEtcdClient(int index, SslStreamCertificateContext
     private readonly ulong _lease = (ulong)index + 1;
     private ulong _revision;
     private int _keys;
+    private Task _move = WaitForMoveAsync();
 
     public static string PrefixOf(int group) => $"/networks/{group}/";
 
@@ -59,10 +60,12 @@ internal sealed class ConnectedEtcdClient(int index, SslStreamCertificateContext
             begun.TrySetResult();
         });
         await await Task.WhenAny(begun.Task, watching).WaitAsync(timeout.Token);
-        while (!watching.IsCompleted)
+        var renewal = Task.Delay(Lease / 3);
+        while (await Task.WhenAny(watching, renewal, _move) is var next && next != watching)
         {
-            await ((Task)watching).WaitAsync(Lease / 3).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!watching.IsCompleted) await RenewAsync(CancellationToken.None);
+            await (next == renewal ? RenewAsync(CancellationToken.None) : PublishAsync(CancellationToken.None));
+            if (next == renewal) renewal = Task.Delay(Lease / 3);
+            else _move = WaitForMoveAsync();
         }
 
         await watching;
@@ -75,13 +78,18 @@ internal sealed class ConnectedEtcdClient(int index, SslStreamCertificateContext
 
         Task RenewAsync(CancellationToken cancel) => CallAsync("Lease/LeaseKeepAlive", new ProtobufWriter().Number(1, _lease), cancel);
 
+        Task PublishAsync(CancellationToken cancel)
+        {
+            var own = Encoding.UTF8.GetBytes($"{PrefixOf(Group)}{_lease}");
+            return CallAsync("KV/Put", new ProtobufWriter().Bytes(1, own).Bytes(2, Encoding.UTF8.GetBytes(NewEndpoint())).Number(3, _lease), cancel);
+        }
+
         // The lease may exist from an earlier attempt.
         async Task RegisterAsync()
         {
             var grant = new ProtobufWriter().Number(1, (ulong)Lease.TotalSeconds).Number(2, _lease);
             await connection.CallAsync(Method("Lease/LeaseGrant"), grant.Written).WaitAsync(timeout.Token);
-            var own = Encoding.UTF8.GetBytes($"{PrefixOf(Group)}{_lease}");
-            await CallAsync("KV/Put", new ProtobufWriter().Bytes(1, own).Bytes(2, "192.0.2.1:51820"u8).Number(3, _lease), timeout.Token);
+            await PublishAsync(timeout.Token);
             var list = await CallAsync("KV/Range", new ProtobufWriter().Bytes(1, key).Bytes(2, end), timeout.Token);
             (_keys, _revision) = ((int)ProtobufFields.Number(list, 4), EtcdClient.RevisionOf(list));
         }

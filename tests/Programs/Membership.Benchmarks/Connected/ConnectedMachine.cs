@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Membership.Benchmarks.Connected;
 
-/// <summary>A <see cref="MachineClient"/> with its default settings.</summary>
+/// <summary>A <see cref="MachineClient"/> with its default settings, which publishes its endpoint.</summary>
 internal sealed class ConnectedMachine(int index) : ConnectedClient(index, certificate: null)
 {
     public async Task RunAsync(int[] ports, string joinKey, ILogger failures)
@@ -22,7 +22,17 @@ internal sealed class ConnectedMachine(int index) : ConnectedClient(index, certi
             Handler = handler,
             Logger = failures,
         });
+        _ = MoveAsync();
         await foreach (var state in client.ReadChangesAsync()) Report(state.IsCurrent, state.Peers.Count);
+
+        async Task MoveAsync()
+        {
+            while (true)
+            {
+                client.Publish("me/values/endpoint", NewEndpoint());
+                await WaitForMoveAsync();
+            }
+        }
     }
 
     private ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext to, CancellationToken cancel) => ConnectAsync(

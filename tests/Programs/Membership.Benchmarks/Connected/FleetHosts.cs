@@ -85,7 +85,7 @@ internal sealed class FleetHosts : ProcessCluster, IConnectedServers
         string[] Certificate(string section) => [$"--{section}:CertificateFile={_tls.CertificateOf(id)}", $"--{section}:KeyFile={_tls.KeyOf(id)}"];
         Launch(id,
         [
-            $"--Urls=https://127.0.0.1:{ClientPorts[server]}", "--LimitsConnections=true", "--ExitsWithInput=true",
+            $"--Urls=https://127.0.0.1:{ClientPorts[server]}", "--ServesMachines=true", "--LimitsConnections=true", "--ExitsWithInput=true",
             $"--Kestrel:Certificates:Default:Path={_tls.CertificateOf(id)}", $"--Kestrel:Certificates:Default:KeyPath={_tls.KeyOf(id)}",
             $"--Membership:ClusterId={ReplicaPlan.ClusterId}", $"--Membership:ReplicaId={id}", $"--Membership:DataFolder={DataOf(id)}",
             $"--Membership:Bootstrap={!Directory.Exists(DataOf(id))}", .. Certificate("Membership:Tls"), $"--Membership:Tls:AuthorityFile={_tls.Authority}",
