@@ -25,6 +25,7 @@ public static class MembershipAuthenticationSchemes
         ArgumentNullException.ThrowIfNull(builder);
         builder.Services.TryAddSingleton(provider => new HttpAdmission(provider));
         builder.Services.TryAddSingleton<RouteCheck>();
+        builder.Services.TryAddSingleton(provider => new RenewalGroups(provider.GetService<TimeProvider>() ?? TimeProvider.System));
         builder.Services.AddAuthorization().AddOptions<NodeSignatureOptions>(NodeSignatureOptions.Scheme).ValidateOnStart().Validate<IServiceProviderIsService>(
             (_, known) => known.IsService(typeof(MembershipReplica)), "AddNodeSignatures needs a replica: call AddMembership, or use AddMemberCertificates.");
         builder.Services.PostConfigure<AuthenticationOptions>(NodeSchemes.KeepDefaultOfHost);

@@ -67,6 +67,6 @@ public static class MembershipEnrolmentEndpoints
     {
         var route = endpoints.MapPost(pattern, confirm);
         route.Add(builder => RouteDescriptions.DescribeSigned(builder, "Renews the lease of a node."));
-        return route.WithMetadata(RoutePolicy.AdmitsAnyNode).RequireNodeSignature();
+        return route.WithMetadata(RoutePolicy.AdmitsAnyNode, RenewalGroups.Route).RequireNodeSignature();
     }
 }

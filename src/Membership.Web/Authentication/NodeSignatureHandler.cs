@@ -22,11 +22,14 @@ namespace Membership.Web.Authentication;
 /// <summary>Accepts the current key of a node. The sessions of the state machine detect a replay at any replica.</summary>
 internal sealed class NodeSignatureHandler(
     IOptionsMonitor<NodeSignatureOptions> options, ILoggerFactory loggers, UrlEncoder encoder, MembershipReplica replica, HttpAdmission admission,
-    RouteCheck routes)
+    RouteCheck routes, RenewalGroups renewals)
     : SignedRequestHandler<NodeSignatureOptions>(options, loggers, encoder)
 {
     // The state machine knows a signature by this client, to which its second is added.
     private const ulong FirstSession = 0x9421UL << 48;
+
+    // The shortest lease, which needs all its margin for a failover.
+    private const int SpareLeaseMinMs = 30_000;
 
     private static readonly Refusal Replay = Refusal.Replay with
     {
@@ -49,12 +52,13 @@ internal sealed class NodeSignatureHandler(
         ? admission.Gate.DelayAsync(caller, Source, units, Context.RequestAborted)
         : Task.CompletedTask;
 
-    protected override ValueTask<Permit> QueueAsync()
+    protected override async ValueTask<Permit> QueueAsync()
     {
         var load = admission.Gate.Load;
-        if (PeerRequests.IsForPeers(Context)) return admission.QueueAsync(Context, load.Streams);
+        if (PeerRequests.IsForPeers(Context)) return await admission.QueueAsync(Context, load.Streams);
+        if (IsRenewalThatCanWait()) await renewals.WaitAsync();
         var hasBody = Context.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody is true;
-        return admission.QueueAsync(Context, hasBody ? load.SignedWithBody : load.SignedWithoutBody);
+        return await admission.QueueAsync(Context, hasBody ? load.SignedWithBody : load.SignedWithoutBody);
     }
 
     // After a rejection for its time, a machine adopts the Date header, which shows this host's clock.
@@ -105,6 +109,13 @@ internal sealed class NodeSignatureHandler(
             _ => Unavailable,
         };
     }
+
+    // The signature is not verified yet, and this replica may lag. Either can only change whether the request waits.
+    private bool IsRenewalThatCanWait() => Context.GetEndpoint()?.Metadata.Contains(RenewalGroups.Route) is true && replica.IsStarted
+        && MessageSignature.ReadAll(Request) is [{ Key: { } key }] && replica.Read((key, replica.ClockMs), HasTimeToSpare);
+
+    private static bool HasTimeToSpare(MembershipState state, (PublicKey Key, long Now) of) =>
+        new CredentialRecords(state).FindNode(of.Key) is { } node && state.Tables.Ends.EndOf(node) - Math.Max(of.Now, state.ClusterTime) > SpareLeaseMinMs;
 
     // A machine tries its former keys if the cluster is a restored one, and tells its user if its node has a newer key.
     private Refusal DescribeUnknown(PublicKey key)
