@@ -50,14 +50,18 @@ public sealed class AdminTokensFile
         init => _tokens.FileClock = value;
     }
 
+    /// <summary>Returns the number of a token's line, from 1; 0 if the file does not have it.</summary>
+    internal int LineOf(string token) => _tokens.Content.Lines.IndexOf(token) + 1;
+
     // An exposed file keeps its earlier tokens. Rejecting them would lock out every client as soon as an operator adds one token under the usual umask.
     private Content Read()
     {
         var exposure = SecretFile.FindExposure(FilePath);
-        ImmutableArray<string> listed = [.. File.ReadLines(FilePath).Select(line => line.Trim()).Where(line => line.Length > 0 && line[0] != '#')];
+        ImmutableArray<string> lines = [.. File.ReadLines(FilePath).Select(line => line.Trim())];
+        ImmutableArray<string> listed = [.. lines.Where(line => line.Length > 0 && line[0] != '#')];
         _accepted = exposure is null ? listed : [.. listed.Intersect(_accepted)];
-        return new(_accepted, [.. listed.Except(_accepted)], exposure);
+        return new(_accepted, [.. listed.Except(_accepted)], exposure, lines);
     }
 
-    private sealed record Content(ImmutableArray<string> Tokens, ImmutableArray<string> Withheld, string? Exposure);
+    private sealed record Content(ImmutableArray<string> Tokens, ImmutableArray<string> Withheld, string? Exposure, ImmutableArray<string> Lines);
 }

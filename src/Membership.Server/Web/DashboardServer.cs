@@ -1,4 +1,5 @@
 using System.Net;
+using Membership.Protocol.Tokens;
 using Membership.Registry;
 using Membership.Replication;
 using Membership.Web;
@@ -7,12 +8,14 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 
 namespace Membership.Server.Web;
 
 /// <summary>Serves the operator's page.</summary>
-internal sealed class DashboardServer(MembershipReplica replica, DashboardPlan plan, ILoggerFactory loggers, RegistryServer? registry = null)
-    : IHostedService, IAsyncDisposable
+internal sealed class DashboardServer(
+    MembershipReplica replica, DashboardPlan plan, ILoggerFactory loggers, IOptions<RegistryOptions> registryOptions,
+    RegistryServer? registry = null, ClusterSecret? secret = null) : IHostedService, IAsyncDisposable
 {
     private WebApplication? _web;
 
@@ -41,5 +44,9 @@ internal sealed class DashboardServer(MembershipReplica replica, DashboardPlan p
     {
         services.AddSingleton(replica).Configure<RegistryOptions>(options => plan.Tokens?.ApplyTo(options));
         if (registry is not null) services.AddSingleton(registry);
+
+        // The dashboard says which line of the token file an admin's id stands for, even if it requires no token itself.
+        services.Configure<RegistryOptions>(options => options.AdminTokensFile ??= registryOptions.Value.AdminTokensFile);
+        if (secret is not null) services.AddSingleton(secret);
     }
 }
