@@ -42,16 +42,23 @@ internal sealed record ClusterView(
 /// <summary>The number of further failures that the cluster survives, and a text with the numbers of its voters.</summary>
 internal sealed record ToleranceView(int Failures, string Text);
 
-/// <summary>The numbers of nodes, networks and members, with their limits.</summary>
-internal sealed record CountsView(int Nodes, int NodesMax, int Networks, int NetworksMax, int Members)
+/// <summary>The numbers of nodes, networks, members and addresses, with their limits. <paramref name="Range"/> is null without a stored range.</summary>
+internal sealed record CountsView(int Nodes, int NodesMax, int Networks, int NetworksMax, int Members, RangeView? Range)
 {
     public static CountsView Of(MembershipState state) =>
-        new(state.NodeCount, state.Limits.MaxNodes, state.NetworkCount, state.Limits.MaxNetworkId, state.MemberCount);
+        new(state.NodeCount, state.Limits.MaxNodes, state.NetworkCount, state.Limits.MaxNetworkId, state.MemberCount, RangeView.Of(state));
+}
+
+/// <summary>The stored address range and its use. Unlike <c>get_address_range</c>, it never reads the memberships.</summary>
+internal sealed record RangeView(string Cidr, int Used, uint Capacity)
+{
+    public static RangeView? Of(MembershipState state) =>
+        state.Tables.Machines.Plan is { } plan ? new($"{plan.Range}", Addresses.CountUsed(state.Tables, plan), plan.Last) : null;
 }
 
 /// <summary>The status of one replica. <paramref name="Figures"/> is null when the replica does not answer.</summary>
 internal sealed record ReplicaView(
-    string Id, string Role, FiguresView? Figures, ImmutableArray<string> Health)
+    string Id, string Role, FiguresView? Figures, ImmutableArray<string> Health, string? AddressAdvice)
 {
     public static ReplicaView Of(ReplicaReport report, DigestMatch match, long now) => new(
         report.Address.Id,
@@ -68,7 +75,8 @@ internal sealed record ReplicaView(
                 report.SnapshotIndex,
                 report.SnapshotTime > 0 ? Math.Max(0, now - report.SnapshotTime) : null)
             : null,
-        [.. report.Health, .. WarningsOf(report)]);
+        [.. report.Health, .. WarningsOf(report)],
+        report.Machines?.Advice);
 
     // The host's health check and the tool give the same warnings.
     private static IEnumerable<string> WarningsOf(ReplicaReport report)

@@ -17,7 +17,7 @@ namespace Membership.Web.Dashboard;
 /// <see cref="MembershipReplica.WatchAsync"/> replaces discarded events by the whole present state, which may have millions of members. A page itself requests
 /// the records that it shows, so this class only reports that events were skipped.
 /// </remarks>
-internal sealed class DashboardFeed(Lazy<MembershipReplica> replica, ClusterPoller pulse)
+internal sealed class DashboardFeed(Lazy<MembershipReplica> replica, ClusterPoller pulse, TokenLabels tokens)
 {
     private const int EventsMax = 100;
     private const int MessagesPerPoll = 5;
@@ -84,10 +84,10 @@ internal sealed class DashboardFeed(Lazy<MembershipReplica> replica, ClusterPoll
 
             from = page.NextRevision;
             if (page.Events.IsEmpty) return null;
-            return replica.Value.Read(page, static (state, read) =>
+            return replica.Value.Read(page, (state, read) =>
             {
-                var names = new Names(new(state, Actor.Admin()));
-                var events = read.Events.Select(EventView.Of).Select(view => view.With(names));
+                var labels = tokens.Read();
+                var events = read.Events.Select(EventView.Of).Select(view => view.With(new(state), labels));
                 return Item(DashboardJson.Default.NewEvents, new(events), "events", read.NextRevision - 1);
             });
         }

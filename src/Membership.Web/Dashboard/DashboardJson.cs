@@ -8,12 +8,8 @@ namespace Membership.Web.Dashboard;
 /// <param name="Next">The position from which the list continues; null at its end.</param>
 internal sealed record ListPart<TItem, TCursor>(IEnumerable<TItem> Items, TCursor Next);
 
-/// <summary>The first nodes that a search has found.</summary>
-internal sealed record FoundNodes(IEnumerable<NodeView> Items, bool HasMore, int Overdue);
-
-/// <summary>The ways into a network, and the first of its removals.</summary>
-internal sealed record JoinsView(
-    IEnumerable<JoinKeyView> Keys, IEnumerable<JoinRequestView> Requests, IEnumerable<RemovalView> Removals, bool HasMoreRemovals);
+/// <summary>The ways into a network.</summary>
+internal sealed record JoinsView(IEnumerable<JoinKeyView> Keys, IEnumerable<JoinRequestView> Requests);
 
 /// <summary>The events of one message of the feed.</summary>
 internal sealed record NewEvents(IEnumerable<EventView> Events);
@@ -38,6 +34,7 @@ internal sealed record DashboardError(string Error);
 [JsonSerializable(typeof(ListPart<InviteView, string?>), TypeInfoPropertyName = "Invites")]
 [JsonSerializable(typeof(ListPart<EventView, ulong?>), TypeInfoPropertyName = "Audit")]
 [JsonSerializable(typeof(TablePage<RemovalView>), TypeInfoPropertyName = "Removals")]
+[JsonSerializable(typeof(List<ConflictView>), TypeInfoPropertyName = "Conflicts")]
 [JsonSerializable(typeof(MemberTableView))]
 [JsonSerializable(typeof(NetworkSummary))]
 [JsonSerializable(typeof(FoundNodes))]

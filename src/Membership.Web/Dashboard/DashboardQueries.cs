@@ -15,17 +15,20 @@ namespace Membership.Web.Dashboard;
 /// Answers the queries of the dashboard. Lists are paged. The results come from this replica's state, which may be slightly older than the leader's.
 /// They contain only data that an admin may see, and never a token or its stored hash.
 /// </summary>
-internal sealed class DashboardQueries(Lazy<MembershipReplica> replica, TimeProvider time)
+internal sealed class DashboardQueries(Lazy<MembershipReplica> replica, TimeProvider time, TokenLabels tokens)
 {
     private const int PageDefault = 50;
     private const int PageMax = 200;
-    private const int NodesMax = 20;
 
     // The largest number of networks that one request reads. The answer contains the position to continue from.
     private const int NetworksReadMax = 4096;
 
     // Scans of a whole network run one at a time, so any number of open dashboards occupies at most one thread with them.
     private readonly TaskScheduler _scans = new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler;
+
+    // Pages from an index have a queue of their own, so that they never wait for a scan.
+    private readonly TaskScheduler _lookups = new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler;
+    private readonly AddressConflicts _conflicts = new(time);
 
     public void Map(RouteGroupBuilder group)
     {
@@ -37,6 +40,7 @@ internal sealed class DashboardQueries(Lazy<MembershipReplica> replica, TimeProv
         group.MapGet("/api/networks/{id:int}/member-table", ReadMemberTableAsync);
         group.MapGet("/api/networks/{id:int}/removals", ReadRemovalsAsync);
         group.MapGet("/api/nodes", FindNodes);
+        group.MapGet("/api/address-conflicts", ListConflictsAsync);
         group.MapGet("/api/invites", ListInvites);
         group.MapGet("/api/audit", ListAudit);
     }
@@ -45,12 +49,13 @@ internal sealed class DashboardQueries(Lazy<MembershipReplica> replica, TimeProv
     {
         var (wanted, max) = (search?.Trim() ?? "", Clamp(limit));
         var found = new List<NetworkView>();
+        var waiting = state.WaitingMembers().CountBy(static member => member.Network).ToDictionary();
         var page = viewer.ListNetworks(NetworksReadMax, after is { } last ? new NetworkId(last) : null);
         foreach (var network in page.Items)
         {
             if (!Matches(network, wanted)) continue;
             if (found.Count == max) return Json(DashboardJson.Default.Networks, new(found, found[^1].Id));
-            found.Add(NetworkView.Of(network, state.Limits));
+            found.Add(NetworkView.Of(network, state.Limits) with { Waiting = waiting.GetValueOrDefault(network.Id) });
         }
 
         return Json(DashboardJson.Default.Networks, new(found, page.Next?.Value));
@@ -58,7 +63,7 @@ internal sealed class DashboardQueries(Lazy<MembershipReplica> replica, TimeProv
 
     private IResult GetNetwork(int id) => Read((viewer, state) =>
     {
-        return ToId(id) is { } network && viewer.GetNetwork(network).Answer is { } answer
+        return FindNetwork(viewer, id) is { } answer
             ? Json(DashboardJson.Default.NetworkView, NetworkView.Of(answer, state.Limits))
             : Results.NotFound();
     });
@@ -69,59 +74,57 @@ internal sealed class DashboardQueries(Lazy<MembershipReplica> replica, TimeProv
         if (node is { } wanted)
         {
             var one = viewer.GetMember(network, new(wanted));
-            return Json(DashboardJson.Default.Members, new(one.IsOk ? [MemberView.Of(one.Answer!, state.Limits, new(viewer))] : [], null));
+            return Json(DashboardJson.Default.Members, new(one.IsOk ? [MemberView.Of(one.Answer!, state)] : [], null));
         }
 
         if (viewer.ListNodes(network, Clamp(limit), ReadCursor(after)).Answer is not { } page) return Results.NotFound();
-        return Json(DashboardJson.Default.Members, new(page.Items.Select(member => MemberView.Of(member, state.Limits, new(viewer))), WriteCursor(page.Next)));
+        return Json(DashboardJson.Default.Members, new(page.Items.Select(member => MemberView.Of(member, state)), WriteCursor(page.Next)));
     });
 
     private IResult ListJoins(int id) => Read((viewer, state) =>
     {
         if (ToId(id) is not { } network || viewer.ListJoinKeys(network).Answer is not { } keys) return Results.NotFound();
-        var requests = viewer.ListJoinRequests(network).Answer!.Select(request => JoinRequestView.Of(request, new(viewer)));
-        var removals = viewer.ListRemovals(network, limit: PageDefault).Answer!;
-        var first = removals.Items.Select(removal => RemovalView.Of(network, removal, new(viewer), state));
-        return Json(DashboardJson.Default.JoinsView, new(keys.Select(key => JoinKeyView.Of(network, key, state)), requests, first, removals.Next is not null));
+        var requests = viewer.ListJoinRequests(network).Answer!.Select(request => JoinRequestView.Of(request, new(state)));
+        return Json(DashboardJson.Default.JoinsView, new(keys.Select(key => JoinKeyView.Of(network, key, state)), requests));
     });
 
     private Task<IResult> SummarizeAsync(int id, CancellationToken token) => ScanAsync(id, DashboardJson.Default.NetworkSummary, NetworkSummary.Of, token);
 
     private Task<IResult> ReadMemberTableAsync(
-        int id, string? search, string? tag, string? status, string? sort, bool? descending, int? offset, uint? peersOf, string? anchor, int? anchorIndex,
-        CancellationToken token)
+        int id, string? search, string? tag, string? status, uint? unseenFor, string? sort, bool? descending, int? offset, uint? peersOf, string? anchor,
+        int? anchorIndex, CancellationToken token)
     {
-        var query = new MemberQuery(search, tag, status, sort, descending, offset, peersOf) { Anchor = anchor, AnchorIndex = anchorIndex ?? 0 };
-        return ScanAsync(id, DashboardJson.Default.MemberTableView, (state, viewer, network) => new MemberTable(state, viewer, network).Read(query), token);
+        var query = new MemberQuery(search, tag, status, sort, descending, offset, peersOf)
+        {
+            UnseenSince = Now - (unseenFor * 1000L),
+            Anchor = anchor,
+            AnchorIndex = anchorIndex ?? 0,
+        };
+        var isQuick = Read((viewer, state) => FindNetwork(viewer, id) is { } network && new MemberTable(state, viewer, network, query).IsQuick);
+        return QueueAsync(isQuick ? _lookups : _scans, ReadPage, token);
+
+        IResult ReadPage(Viewer viewer, MembershipState state) => FindNetwork(viewer, id) is { } network
+            ? Json(DashboardJson.Default.MemberTableView, new MemberTable(state, viewer, network, query).Read())
+            : Results.NotFound();
     }
 
     private Task<IResult> ReadRemovalsAsync(int id, string? search, int? offset, CancellationToken token) =>
         ScanAsync(id, DashboardJson.Default.Removals, (state, viewer, network) => RemovalTable.Read(state, viewer, network.Id, new(search), offset), token);
 
-    private Task<IResult> ScanAsync<T>(int id, JsonTypeInfo<T> type, Func<MembershipState, Viewer, NetworkAnswer, T> read, CancellationToken token)
-    {
-        return Task.Factory.StartNew(Scan, token, TaskCreationOptions.RunContinuationsAsynchronously, _scans);
+    private Task<IResult> ListConflictsAsync(CancellationToken token) =>
+        QueueAsync(_scans, (viewer, state) => Json(DashboardJson.Default.Conflicts, _conflicts.Read(viewer, state)), token);
 
-        IResult Scan() => Read((viewer, state) =>
-        {
-            if (ToId(id) is not { } network || viewer.GetNetwork(network).Answer is not { } answer) return Results.NotFound();
-            return Json(type, read(state, viewer, answer));
-        });
-    }
+    private Task<IResult> ScanAsync<T>(int id, JsonTypeInfo<T> type, Func<MembershipState, Viewer, NetworkAnswer, T> read, CancellationToken token) =>
+        QueueAsync(_scans, (viewer, state) => FindNetwork(viewer, id) is { } network ? Json(type, read(state, viewer, network)) : Results.NotFound(), token);
 
-    // A number can be an id and an external id, so the answer has the nodes of each reading. Several nodes can have the same external id.
-    private IResult FindNodes(string? search) => Read((viewer, state) =>
+    private Task<IResult> QueueAsync(TaskScheduler queue, Func<Viewer, MembershipState, IResult> query, CancellationToken token) =>
+        Task.Factory.StartNew(() => Read(query), token, TaskCreationOptions.RunContinuationsAsynchronously, queue);
+
+    private IResult FindNodes(string? search, ulong? network) => Read((viewer, state) =>
     {
-        var wanted = search?.Trim() ?? "";
-        var page = wanted.Length == 0 ? null : viewer.ListAllNodes(SelectionOf(wanted), NodesMax).Answer;
-        var ids = page?.Items.Select(node => node.Address.Node) ?? [];
-        if (NodeId.TryParse(wanted.TrimStart('#'), out var id)) ids = ids.Prepend(id);
-        var nodes = ids.Distinct().Select(one => viewer.GetNode(one).Answer).OfType<NodeAnswer>();
-        var views = nodes.Select(node => NodeView.Of(node, viewer, state, Now));
-        return Json(DashboardJson.Default.FoundNodes, new(views, HasMore: page?.Next is not null, state.OverdueNodes().Count()));
+        var within = network is <= ushort.MaxValue ? new((ushort)network) : NetworkId.Backbone;
+        return Json(DashboardJson.Default.FoundNodes, new NodeFinder(state, viewer, Now).Find(new(search), within));
     });
-
-    private static NodeSelection SelectionOf(string search) => PublicKey.TryParse(search, out var key) ? new(key) : new(search) { Exact = false };
 
     private IResult ListInvites(ushort? network, string? after, int? limit) => Read((viewer, state) =>
     {
@@ -133,7 +136,7 @@ internal sealed class DashboardQueries(Lazy<MembershipReplica> replica, TimeProv
             var behind = cursor?.Network == id ? cursor?.Target : null;
             var page = viewer.ListInvites(new(id), max - invites.Count, behind is { } target ? new NodeId(target) : null).Answer;
             if (page is not { Items.IsEmpty: false } || viewer.GetNetwork(new(id)).Answer is not { } to) continue;
-            invites.AddRange(page.Items.Select(invite => InviteView.Of(to, invite, state, Now, new(viewer))));
+            invites.AddRange(page.Items.Select(invite => InviteView.Of(to, invite, state, Now)));
             if (invites.Count < max) continue;
             next = page.Next is { } cut ? new(id, cut.Value) : network is null ? new(id, null) : null;
             break;
@@ -153,25 +156,31 @@ internal sealed class DashboardQueries(Lazy<MembershipReplica> replica, TimeProv
     }
 
     private IResult ListAudit(
-        ulong? network, ulong? node, string? action, string? actor, ulong? revision, long? since, long? until, ulong? before, int? limit) => Read((viewer, _) =>
+        ulong? network, ulong? node, string? action, string? actor, ulong? revision, long? since, long? until, ulong? before,
+        int? limit) => Read((viewer, state) =>
     {
         if (network > ushort.MaxValue || node > uint.MaxValue) return Json(DashboardJson.Default.Audit, new([], null));
-        var filter = new AuditFilter
-        {
-            Network = network is { } id ? new NetworkId((ushort)id) : null,
-            Node = node is { } about ? new NodeId((uint)about) : null,
-        };
+        var filter = new AuditFilter { Node = node is { } about ? new NodeId((uint)about) : null };
+        var removed = new Lazy<HashSet<ulong>>(() => [.. RemovalTable.NodesOf(state, new((ushort)network!)).Select(static id => id.Value)]);
         var (what, who) = (action?.Trim() ?? "", actor?.Trim() ?? "");
+
+        // A deregistration names no network, but it belongs to those whose removals list the node.
+        bool IsOfNetwork(AuditEntry entry) => entry.Action == "node.deregistered"
+            ? removed.Value.Contains((ulong)entry.Attributes["node_id"])
+            : entry.Attributes.GetValueOrDefault("network_id") as ulong? == network;
+
         bool Selects(AuditEntry entry) =>
-            entry.Action.Contains(what, StringComparison.OrdinalIgnoreCase)
+            (network is null || IsOfNetwork(entry))
+            && entry.Action.Contains(what, StringComparison.OrdinalIgnoreCase)
             && (who.Length == 0 || entry.Actor == who || entry.Actor.StartsWith($"{who}:", StringComparison.Ordinal))
             && (revision is null || entry.Revision == revision)
             && (since is null || entry.Time >= since)
             && (until is null || entry.Time < until);
 
-        // The query fails for the backbone and for node 0, which have no records.
+        // The query fails for node 0, which has no records.
+        var labels = tokens.Read();
         return viewer.GetLatestAudit(filter, Clamp(limit), before, Selects).Answer is { } page
-            ? Json(DashboardJson.Default.Audit, new(page.Items.Select(entry => EventView.Of(entry).With(new(viewer))), page.Next))
+            ? Json(DashboardJson.Default.Audit, new(page.Items.Select(entry => EventView.Of(entry).With(new(state), labels)), page.Next))
             : Json(DashboardJson.Default.Audit, new([], null));
     });
 
@@ -182,7 +191,7 @@ internal sealed class DashboardQueries(Lazy<MembershipReplica> replica, TimeProv
     private long Now => time.GetUtcNow().ToUnixTimeMilliseconds();
 
     // An open dashboard polls, so pinning the state would slow down all writes.
-    private IResult Read(Func<Viewer, MembershipState, IResult> query) => replica.Value.Read(Now, (borrowed, now) =>
+    private T Read<T>(Func<Viewer, MembershipState, T> query) => replica.Value.Read(Now, (borrowed, now) =>
     {
         var state = borrowed.AsOf(now);
         return query(new(state, Actor.Admin()), state);
@@ -194,6 +203,8 @@ internal sealed class DashboardQueries(Lazy<MembershipReplica> replica, TimeProv
         || network.Id.Value.ToString(CultureInfo.InvariantCulture) == wanted.TrimStart('#');
 
     private static int Clamp(int? limit) => Math.Clamp(limit ?? PageDefault, 1, PageMax);
+
+    private static NetworkAnswer? FindNetwork(Viewer viewer, int id) => ToId(id) is { } network ? viewer.GetNetwork(network).Answer : null;
 
     private static NetworkId? ToId(int id) => id is >= 0 and <= ushort.MaxValue ? new NetworkId((ushort)id) : null;
 

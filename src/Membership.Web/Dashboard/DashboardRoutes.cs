@@ -16,7 +16,7 @@ internal sealed class DashboardRoutes
     private static readonly string[] Scripts =
     [
         "page.js", "views.js", "routes.js", "rows.js", "cluster.js", "charts.js", "networks.js", "nodes.js", "records.js",
-        "network.js", "tables.js", "members.js", "rules.js", "joins.js",
+        "network.js", "tables.js", "members.js", "rules.js", "joins.js", "machines.js", "addresses.js",
     ];
 
     private readonly IHostApplicationLifetime _lifetime;
@@ -33,8 +33,9 @@ internal sealed class DashboardRoutes
         _admission = new(services);
         _access = new(readers, services, _admission, loggers.CreateLogger<DashboardAccess>());
         var time = services.GetService<TimeProvider>() ?? TimeProvider.System;
-        _queries = new(replica, time);
-        _feed = new(replica, new(replica, time, loggers.CreateLogger<ClusterPoller>()));
+        var tokens = new TokenLabels(services);
+        _queries = new(replica, time, tokens);
+        _feed = new(replica, new(replica, time, loggers.CreateLogger<ClusterPoller>()), tokens);
     }
 
     public void Map(RouteGroupBuilder group)

@@ -26,6 +26,9 @@ internal sealed record NetworkView(
     /// <summary>The pairs of the peer rules; null for the default.</summary>
     public IReadOnlyList<string>? PeerRules { get; init; }
 
+    /// <summary>In the list of networks, the number of members that wait for approval.</summary>
+    public int Waiting { get; init; }
+
     public static NetworkView Of(NetworkAnswer network, Limits limits) => new(
         network.Id.Value,
         network.Name,
@@ -46,11 +49,20 @@ internal sealed record NetworkView(
     };
 }
 
-/// <summary>A member.</summary>
-internal sealed record MemberView(uint Node, string? Name, string Address, string Role, IReadOnlyList<string> Tags, int TagsMax, bool TaskExec, long JoinedAt)
+/// <summary>A member. <paramref name="Address"/> is its node address, and <paramref name="Status"/> its <c>MemberStatus</c> in lower case.</summary>
+internal sealed record MemberView(uint Node, string Address, string Status, string Role, IReadOnlyList<string> Tags, bool TaskExec, long JoinedAt)
 {
-    /// <summary>The end of the membership in Unix ms; null for none.</summary>
-    public long? ExpiresAt { get; init; }
+    /// <inheritdoc cref="MemberAnswer.Name"/>
+    public string? Name { get; init; }
+
+    /// <inheritdoc cref="MemberAnswer.IpAddress"/>
+    public string? IpAddress { get; init; }
+
+    /// <summary>The person to whom the machine belongs; null for none.</summary>
+    public string? ExternalId { get; init; }
+
+    /// <summary>The node's last renewal in Unix ms; null when none is recorded.</summary>
+    public long? LastSeen { get; init; }
 
     /// <summary>The origin of the tags; null when it is unknown or there is none.</summary>
     public string? TagsSetBy { get; init; }
@@ -58,26 +70,28 @@ internal sealed record MemberView(uint Node, string? Name, string Address, strin
     /// <summary>The setter of the membership's expiry; null when it is unknown or there is none.</summary>
     public string? ExpirySetBy { get; init; }
 
-    /// <summary>True when the member is suspended, in this network or with its node.</summary>
-    public bool IsSuspended { get; init; }
-
     /// <summary>True when the node is suspended in all its networks.</summary>
     public bool IsNodeSuspended { get; init; }
 
-    /// <summary>True when the member is suspended until a manager approves it.</summary>
-    public bool AwaitsApproval { get; init; }
+    /// <summary>Null unless the member waits for approval.</summary>
+    public ApprovalView? Approval { get; init; }
 
-    public static MemberView Of(MemberAnswer member, Limits limits, Names names) => new(
-        member.Address.Node.Value, names.OfNode(member.Address.Node.Value), member.Address.ToString(), member.Role.ToText(), member.Tags, limits.TagsMax,
-        member.TaskExec, member.JoinedAt)
+    public static MemberView Of(MemberAnswer member, MembershipState state)
     {
-        ExpiresAt = member.ExpiresAt,
-        TagsSetBy = member.TagsSetBy?.ToString(),
-        ExpirySetBy = member.ExpirySetBy?.ToString(),
-        IsSuspended = member.IsSuspended,
-        IsNodeSuspended = member.IsNodeSuspended,
-        AwaitsApproval = member.AwaitsApproval,
-    };
+        var (network, node) = (member.Address.Network, member.Address.Node);
+        var status = state.Tables.StatusOf(network, node).ToText();
+        return new(node.Value, member.Address.ToString(), status, member.Role.ToText(), member.Tags, member.TaskExec, member.JoinedAt)
+        {
+            Name = member.Name,
+            IpAddress = member.IpAddress,
+            ExternalId = member.ExternalId is "" ? null : member.ExternalId,
+            LastSeen = member.LastSeen,
+            TagsSetBy = member.TagsSetBy?.ToString(),
+            ExpirySetBy = member.ExpirySetBy?.ToString(),
+            IsNodeSuspended = member.IsNodeSuspended,
+            Approval = member.AwaitsApproval ? ApprovalView.Of(member, state) : null,
+        };
+    }
 }
 
 /// <summary>An invite that has neither been answered nor expired.</summary>
@@ -86,19 +100,15 @@ internal sealed record MemberView(uint Node, string? Name, string Address, strin
 /// <param name="Target">The invited node.</param>
 /// <param name="Inviter">The inviting node.</param>
 /// <param name="Left">The time until the invite expires, in ms.</param>
-/// <param name="TargetName">The name of the invited node.</param>
-/// <param name="InviterName">The name of the inviting node.</param>
-internal sealed record InviteView(ushort Network, string Name, uint Target, uint Inviter, long Left, string? TargetName, string? InviterName)
+internal sealed record InviteView(ushort Network, string Name, NodeLabel Target, NodeLabel Inviter, long Left)
 {
     // Cluster time advances only with log entries, so the clock may be ahead of it.
-    public static InviteView Of(NetworkAnswer network, InviteAnswer invite, MembershipState state, long now, Names names) => new(
+    public static InviteView Of(NetworkAnswer network, InviteAnswer invite, MembershipState state, long now) => new(
         network.Id.Value,
         network.Name,
-        invite.Target.Value,
-        invite.Inviter.Value,
-        Math.Max(0, invite.CreatedAt + state.Limits.InviteTtlMs - Math.Max(state.ClusterTime, now)),
-        names.OfNode(invite.Target.Value),
-        names.OfNode(invite.Inviter.Value));
+        new Names(state).OfNode(NetworkId.Backbone, invite.Target),
+        new Names(state).OfNode(network.Id, invite.Inviter),
+        Math.Max(0, invite.CreatedAt + state.Limits.InviteTtlMs - Math.Max(state.ClusterTime, now)));
 }
 
 /// <summary>The position from which a list with the invites of all networks continues.</summary>
@@ -128,7 +138,7 @@ internal readonly record struct InviteCursor(ushort Network, uint? Target)
 internal sealed record EventView(
     string Key, ulong Revision, long Time, string Actor, string ActorRole, string Action, IReadOnlyDictionary<string, object> Attributes)
 {
-    /// <summary>The present names of the nodes and networks. A key is the name of an attribute, or <c>actor</c>.</summary>
+    /// <summary>What the ids of nodes, networks and admin tokens stand for now. A key is the name of an attribute, or <c>actor</c>.</summary>
     public IReadOnlyDictionary<string, string>? Names { get; init; }
 
     public static EventView Of(AppliedEvent applied, int position) => new(
@@ -143,15 +153,24 @@ internal sealed record EventView(
     public static EventView Of(AuditEntry entry) => new(
         entry.Number.ToString(CultureInfo.InvariantCulture), entry.Revision, entry.Time, entry.Actor, entry.ActorRole, entry.Action, entry.Attributes);
 
-    public EventView With(Names names)
+    /// <param name="names">The names of nodes and networks.</param>
+    /// <param name="tokens">The result of <see cref="TokenLabels.Read"/>.</param>
+    public EventView With(Names names, Dictionary<string, string> tokens)
     {
+        var network = Attributes.GetValueOrDefault("network_id") is ulong number ? new((ushort)number) : NetworkId.Backbone;
         var all = Attributes.Select(attribute => (attribute.Key, Name: attribute switch
         {
-            { Key: "network_id", Value: ulong id } => names.OfNetwork(id),
-            { Key: "node_id" or "target_node_id" or "creator_node_id" or "inviter_id" or "old_owner" or "new_owner", Value: ulong id } => names.OfNode(id),
+            { Key: "network_id" } => names.OfNetwork(network),
+            { Key: "node_id" or "target_node_id" or "creator_node_id" or "inviter_id" or "old_owner" or "new_owner", Value: ulong id } =>
+                names.OfNode(network, new((uint)id)).ToText(),
             _ => null,
         }));
-        var actor = Actor.Split(':') is ["node", var number] && NodeId.TryParse(number, out var node) ? names.OfNode(node.Value) : null;
+        var actor = Actor.Split(':') switch
+        {
+            ["node", var digits] when NodeId.TryParse(digits, out var node) => names.OfNode(network, node).ToText(),
+            ["key", var text] when PublicKey.TryParse(text, out var key) => names.OfKey(key),
+            _ => tokens.GetValueOrDefault(Actor),
+        };
         return this with { Names = all.Append((Key: "actor", Name: actor)).Where(one => one.Name is not null).ToDictionary(one => one.Key, one => one.Name!) };
     }
 }

@@ -1,19 +1,9 @@
 using System.Collections.Immutable;
-using System.Globalization;
+using Membership.Client;
 using Membership.Queries;
 using Membership.State;
 
 namespace Membership.Web.Dashboard;
-
-/// <summary>Selects a page of the member table. <paramref name="PeersOf"/> restricts the table to one member's peers.</summary>
-internal sealed record MemberQuery(string? Search, string? Tag, string? Status, string? Sort, bool? Descending, int? Offset, uint? PeersOf)
-{
-    /// <summary>In a live update, the <see cref="MemberRow.Position"/> of the first visible row, which the page then follows.</summary>
-    public string? Anchor { get; init; }
-
-    /// <summary>The index of that row on its page.</summary>
-    public int AnchorIndex { get; init; }
-}
 
 /// <summary>A row of the member table.</summary>
 /// <param name="Member">The member.</param>
@@ -29,113 +19,121 @@ internal sealed record MemberRow(MemberView Member, IReadOnlyList<NumberView> Nu
     /// <summary>The time at which an overdue lease lapses, in Unix ms; null for other members.</summary>
     public long? LapsesAt { get; init; }
 
-    /// <summary>The last renewal of an overdue lease, in Unix ms; null for other members, and when none is recorded.</summary>
-    public long? RenewedAt { get; init; }
+    /// <summary>In the backbone, the node's first memberships, which have its names and addresses. Otherwise empty.</summary>
+    public IReadOnlyList<MembershipView> Memberships { get; init; } = [];
 }
 
-/// <summary>A page of members. If they are peers, <paramref name="Subject"/> is the member whose peers they are, or null if it has left.</summary>
-internal sealed record MemberTableView(TablePage<MemberRow> Table, MemberRow? Subject);
+/// <summary>A member that matches a search among another member's peers, but is not one of them.</summary>
+/// <param name="Node">The member.</param>
+/// <param name="Reason"><c>self</c>, <c>isolated</c> if the other member has no peers at all, <c>collision</c>, <c>rules</c>, or the member's status.</param>
+internal sealed record NonPeerView(NodeLabel Node, string Reason);
 
-/// <summary>Searches, filters and sorts the members of one network.</summary>
-internal sealed class MemberTable(MembershipState state, Viewer viewer, NetworkAnswer network)
+/// <summary>A page of members.</summary>
+/// <param name="Table">The page.</param>
+/// <param name="HasAddresses">True when the registry has an address range.</param>
+/// <param name="HasNumbers">True when members can have allocated numbers other than their address.</param>
+internal sealed record MemberTableView(TablePage<MemberRow> Table, bool HasAddresses, bool HasNumbers)
 {
+    /// <summary>In a table of peers, the member whose peers they are; null if it has left.</summary>
+    public MemberRow? Subject { get; init; }
+
+    /// <summary>The first members that match the search, but are not peers of the subject.</summary>
+    public IReadOnlyList<NonPeerView> NonPeers { get; init; } = [];
+
+    /// <summary>The first peers that the subject's machine does not get because of their addresses, in any of its networks.</summary>
+    public IReadOnlyList<ConflictView> Conflicts { get; init; } = [];
+}
+
+/// <summary>Reads one page of the members of a network, or of one member's peers.</summary>
+internal sealed class MemberTable(MembershipState state, Viewer viewer, NetworkAnswer network, MemberQuery query)
+{
+    private const int NonPeersMax = 5;
+    private const int ConflictsMax = 10;
+    private const int MembershipsMax = 20;
+    private const int SkippedNodesMax = 20_000;
+
+    // The index has the names of all networks. Skipping this many of them costs about as much as scanning one member.
+    private const int NamesPerMember = 50;
+
     private readonly MemberScan _scan = new(state, network.Id);
+    private readonly MemberFilter _filter = new(state, viewer, network, query);
     private readonly AllocatedNumbers _numbers = new(state, network.Id);
 
-    public MemberTableView Read(MemberQuery query)
+    /// <summary>False when <see cref="Read"/> can take as long as a scan. In the backbone, each row before the page costs a lookup.</summary>
+    public bool IsQuick => IsInIndexOrder ? !(network.Id.IsBackbone && query.Offset > SkippedNodesMax) : _filter.IsIndexed;
+
+    private bool IsInIndexOrder => _filter.SelectsAll
+        && query is { Sort: null or "name", Descending: not true, PeersOf: null }
+        && network.Members >= state.Tables.Machines.ByName.Count / NamesPerMember;
+
+    private MemberOrder Order => new(state, network.Id, _numbers);
+
+    public MemberTableView Read()
     {
-        if (query.PeersOf is not { } id) return new(Select(_scan.CandidatesFor(query.Status), query, []), null);
+        if (query.PeersOf is { } subject) return ReadPeers(new(subject));
+        if (!IsInIndexOrder) return ViewOf(Sort(_filter.Select(), []));
+        var keys = Order.ByName();
+        var offset = FindOffset(anchor => keys.TakeWhile(key => SortKey.Compare(key, anchor) < 0).Count());
+        return ViewOf(SortedPage.Slice(keys, network.Members ?? 0, offset, key => Describe(key, [])));
+    }
 
-        // This is the view behind list_peers and peer streams, so the dashboard shows what the machine receives.
-        var peers = viewer.ViewPeers(new(new NodeId(id)) { Network = network.Id }).Answer;
-        if (peers is null || _scan.Find(new(id)) is not { } subject) return new(Select([], query, []), null);
+    // The view behind peer streams decides, so the dashboard shows what the machine receives.
+    private MemberTableView ReadPeers(NodeId id)
+    {
+        var peers = viewer.ViewPeers(new(id) { Network = network.Id }).Answer;
+        if (peers is null || _scan.Find(id) is not { } subject) return ViewOf(Sort([], []));
 
-        var members = _scan.All().Where(member => member.Node != subject.Node && peers.Sees(network.Id, member.Node));
+        var plan = state.Tables.Machines.Plan;
+        var colliding = plan is null ? [] : AddressCollisions.Find(new(state, new(id)), plan);
+        var leftOut = colliding.Where(loser => loser.Network == network.Id).Select(static loser => loser.Node).ToHashSet();
         var rules = network.PeerRules.Pairs.Select(pair => new RuleSight(pair, new PeerRules(pair).SightOf(subject.Tags)));
-        return new(Select(members, query, [.. rules]), Describe(subject.Node, []));
-    }
-
-    private TablePage<MemberRow> Select(IEnumerable<ScannedMember> members, MemberQuery query, ImmutableArray<RuleSight> rules)
-    {
-        var search = new TableSearch(query.Search);
-        if (query.Tag is { Length: > 0 } tag) members = members.Where(member => member.Tags.Contains(tag));
-        if (query.Status is { Length: > 0 } status) members = members.Where(member => member.HasStatus(status));
-        if (!search.IsEmpty) members = members.Where(member => Matches(member, search));
-
-        Comparison<SortKey> order = query.Descending is true ? static (one, other) => Compare(other, one) : Compare;
-        var keys = members.Select(member => KeyOf(member, query.Sort));
-        var offset = query.Offset ?? 0;
-        if (SortKey.Parse(query.Anchor) is { } anchor) offset = SortedPage.Follow(offset, query.AnchorIndex, keys.Count(key => order(key, anchor) < 0));
-        return SortedPage.Select(keys, order, offset, key => Describe(key.Node, rules) with { Position = key.ToString() });
-    }
-
-    private bool Matches(ScannedMember member, TableSearch search)
-    {
-        var node = NodeOf(member.Node);
-        if (search.Matches(member.Node) || search.Matches(node.ExternalId) || search.Key == node.PublicKey) return true;
-        foreach (var tag in member.Tags)
+        var others = _filter.HasSearch ? _filter.Select().Where(member => !IsPeer(member)).Take(NonPeersMax) : [];
+        var conflicts = colliding.Take(ConflictsMax).Select(loser => new AddressConflict(id, loser.Network, loser.Node, plan!.AddressOf(loser.Number)));
+        return ViewOf(Sort(_filter.Select().Where(IsPeer), [.. rules])) with
         {
-            if (search.Matches(tag)) return true;
-        }
-
-        return search.Number is { } number && HasNumber(member.Node, number);
-    }
-
-    private bool HasNumber(NodeId node, uint number) => _numbers.Of(node).Exists(held => held.Number == number);
-
-    private SortKey KeyOf(ScannedMember member, string? column)
-    {
-        var name = NodeOf(member.Node).ExternalId;
-        var rank = column switch
-        {
-            "role" => -(long)member.Role,
-            "numbers" => _numbers.Of(member.Node).FirstOrDefault().Number ?? long.MaxValue,
-            "expiry" => Math.Min(member.ExpiresAt ?? long.MaxValue, LeaseRankOf(member)),
-            "status" => member switch { { IsOverdue: true } => 0, { IsSuspended: true } => 1, _ => 2 },
-            _ => name.Length == 0 ? 1 : 0,
+            Subject = Describe(subject, []),
+            NonPeers = [.. others.Select(member => new NonPeerView(new Names(state).OfNode(network.Id, member.Node), ReasonOf(member)))],
+            Conflicts = [.. conflicts.Select(conflict => ConflictView.Of(conflict, plan!, new(state)))],
         };
-        return new(rank, name, member.Node);
-    }
 
-    // A healthy lease sorts between the dates and "never", so that its row does not move at each renewal.
-    private static long LeaseRankOf(ScannedMember member) => member switch
-    {
-        { LeaseEnd: { } end, IsOverdue: true } => end,
-        { LifetimeS: > 0 } => long.MaxValue - 1,
-        _ => long.MaxValue,
-    };
+        bool IsPeer(ScannedMember member) => member.Node != id && peers.Sees(network.Id, member.Node) && !leftOut.Contains(member.Node);
 
-    private static int Compare(SortKey one, SortKey other)
-    {
-        if (one.Rank != other.Rank) return one.Rank.CompareTo(other.Rank);
-        var byName = StringComparer.OrdinalIgnoreCase.Compare(one.Name, other.Name);
-        return byName != 0 ? byName : one.Node.CompareTo(other.Node);
-    }
-
-    private MemberRow Describe(NodeId node, ImmutableArray<RuleSight> rules)
-    {
-        var member = _scan.Find(node)!.Value;
-        var answer = network.Id.IsBackbone ? viewer.ListAllNodes(new(NodeOf(node).PublicKey)).Answer!.Items[0] : viewer.GetMember(network.Id, node).Answer!;
-        var connecting = rules.Where(rule => rule.Sight.Includes(member.Tags)).Select(rule => rule.Pair.ToString());
-        var row = new MemberRow(MemberView.Of(answer, state.Limits, new(viewer)), _numbers.Of(node), member.ExpiresAt, member.LifetimeS, [.. connecting]);
-        return member.IsOverdue ? row with { LapsesAt = member.LeaseEnd, RenewedAt = state.RenewedAt(node) } : row;
-    }
-
-    private Node NodeOf(NodeId id)
-    {
-        state.Tables.Nodes.TryGetValue(id, out var node);
-        return node!;
-    }
-
-    private readonly record struct SortKey(long Rank, string Name, NodeId Node)
-    {
-        public static SortKey? Parse(string? text)
+        string ReasonOf(ScannedMember member)
         {
-            if (text?.Split(':', 3) is not [var first, var second, var name]) return null;
-            return long.TryParse(first, CultureInfo.InvariantCulture, out var rank) && NodeId.TryParse(second, out var node) ? new(rank, name, node) : null;
+            if (member.Node == id) return "self";
+            if (subject.Status != MemberStatus.Active) return "isolated";
+            if (member.Status != MemberStatus.Active) return member.Status.ToText();
+            return leftOut.Contains(member.Node) ? "collision" : "rules";
         }
+    }
 
-        public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Rank}:{Node.Value}:{Name}");
+    private MemberTableView ViewOf(TablePage<MemberRow> page) => new(page, HasAddresses: state.Tables.Machines.Plan is not null, HasNumbers: !_numbers.IsEmpty);
+
+    private TablePage<MemberRow> Sort(IEnumerable<ScannedMember> members, ImmutableArray<RuleSight> rules)
+    {
+        Comparison<SortKey> compare = query.Descending is true ? static (one, other) => SortKey.Compare(other, one) : SortKey.Compare;
+        var order = Order;
+        var keys = members.Select(member => order.KeyOf(member, query.Sort));
+        return SortedPage.Select(keys, compare, FindOffset(anchor => keys.Count(key => compare(key, anchor) < 0)), key => Describe(key, rules));
+    }
+
+    private int FindOffset(Func<SortKey, int> countBefore)
+    {
+        var offset = query.Offset ?? 0;
+        return SortKey.Parse(query.Anchor) is { } anchor ? SortedPage.Follow(offset, query.AnchorIndex, countBefore(anchor)) : offset;
+    }
+
+    private MemberRow Describe(SortKey key, ImmutableArray<RuleSight> rules) => Describe(_scan.Find(key.Node)!.Value, rules) with { Position = key.ToString() };
+
+    private MemberRow Describe(ScannedMember member, ImmutableArray<RuleSight> rules)
+    {
+        var answer = viewer.ListAllNodes(NodeSelection.All with { Network = network.Id, Node = member.Node }).Answer!.Items[0];
+        var connecting = rules.Where(rule => rule.Sight.Includes(member.Tags)).Select(rule => rule.Pair.ToString());
+        return new(MemberView.Of(answer, state), _numbers.Of(member.Node), member.ExpiresAt, member.LifetimeS, [.. connecting])
+        {
+            LapsesAt = member.IsOverdue ? member.LeaseEnd : null,
+            Memberships = network.Id.IsBackbone ? [.. MembershipView.AllOf(member.Node, viewer, state).Take(MembershipsMax)] : [],
+        };
     }
 
     // The members that the subject would see if the network had only this rule.

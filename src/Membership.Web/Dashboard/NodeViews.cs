@@ -3,27 +3,18 @@ using Membership.State;
 
 namespace Membership.Web.Dashboard;
 
-/// <summary>Finds the names of nodes and networks in the present state. The name of a node is its external id.</summary>
-internal readonly record struct Names(Viewer Viewer)
-{
-    /// <summary>Returns null for a node that is unknown or has no name.</summary>
-    public string? OfNode(ulong id) =>
-        id is > 0 and <= uint.MaxValue
-            && Viewer.ListAllNodes(NodeSelection.All, limit: 1, new(new((uint)id - 1))).Answer is { Items: [{ ExternalId.Length: > 0 } node] }
-            && node.Address.Node.Value == id
-            ? node.ExternalId
-            : null;
-
-    /// <summary>Returns null for an unknown network.</summary>
-    public string? OfNetwork(ulong id) => id <= ushort.MaxValue ? Viewer.GetNetwork(new((ushort)id)).Answer?.Name : null;
-}
-
 /// <summary>A node with its first networks and its invites.</summary>
 internal sealed record NodeView(
-    uint Id, string? Name, string PublicKey, uint KeyVersion, long RegisteredAt, int NetworkCount, IReadOnlyList<MembershipView> Networks,
+    uint Id, string Status, string PublicKey, uint KeyVersion, long RegisteredAt, int NetworkCount, IReadOnlyList<MembershipView> Networks,
     IReadOnlyList<InviteView> Invites)
 {
     private const int NetworksMax = 200;
+
+    /// <summary>The person to whom the machine belongs; null for none.</summary>
+    public string? ExternalId { get; init; }
+
+    /// <summary>The short form of the key that the machine prints.</summary>
+    public string? Fingerprint { get; init; }
 
     /// <summary>The end of the node in Unix ms; null for none.</summary>
     public long? ExpiresAt { get; init; }
@@ -31,14 +22,17 @@ internal sealed record NodeView(
     /// <summary>The lifetime of an ephemeral node in seconds; 0 for other nodes.</summary>
     public uint LifetimeS { get; init; }
 
-    /// <summary>The last renewal of an ephemeral node in Unix ms; null for other nodes.</summary>
-    public long? RenewedAt { get; init; }
+    /// <summary>The last renewal in Unix ms; null when none is recorded.</summary>
+    public long? LastSeen { get; init; }
 
     /// <summary>The setter of the lifetime; null when it is unknown or there is none.</summary>
     public string? LifetimeSetBy { get; init; }
 
     /// <summary>True when the node is suspended in all its networks.</summary>
-    public bool IsSuspended { get; init; }
+    public bool IsNodeSuspended { get; init; }
+
+    /// <summary>True when the node has not renewed for half its lease.</summary>
+    public bool IsOverdue { get; init; }
 
     /// <summary>The join requests of the node.</summary>
     public IReadOnlyList<JoinRequestView> Requests { get; init; } = [];
@@ -48,27 +42,33 @@ internal sealed record NodeView(
 
     public static NodeView Of(NodeAnswer node, Viewer viewer, MembershipState state, long now)
     {
-        var (names, networks) = (new Names(viewer), node.Networks.Where(network => !network.IsBackbone).ToList());
-        var memberships =
-            from network in networks.Take(NetworksMax)
-            let member = viewer.GetMember(network, node.Id).Answer!
-            select new MembershipView(
-                network.Value, names.OfNetwork(network.Value), member.Role.ToText(), member.Address.ToString(), member.Tags, member.IsSuspended);
+        var memberships = MembershipView.AllOf(node.Id, viewer, state).Take(NetworksMax);
         var invites =
             from invite in viewer.PollInvites(node.Id).Answer!.Items
-            select InviteView.Of(viewer.GetNetwork(invite.Network).Answer!, new(node.Id, invite.Inviter, invite.CreatedAt), state, now, names);
-        return new(node.Id.Value, node.ExternalId, node.PublicKey.ToString(), node.KeyVersion, node.RegisteredAt, networks.Count, [.. memberships], [.. invites])
+            select InviteView.Of(viewer.GetNetwork(invite.Network).Answer!, new(node.Id, invite.Inviter, invite.CreatedAt), state, now);
+        var status = state.Tables.StatusOf(NetworkId.Backbone, node.Id).ToText();
+        return new(node.Id.Value, status, node.PublicKey.ToString(), node.KeyVersion, node.RegisteredAt, node.Networks.Length, [.. memberships], [.. invites])
         {
+            ExternalId = node.ExternalId is "" ? null : node.ExternalId,
+            Fingerprint = node.PublicKey.Fingerprint,
             ExpiresAt = node.ExpiresAt,
             LifetimeS = node.LifetimeS,
-            RenewedAt = node.RenewedAt,
+            LastSeen = node.LastSeen,
             LifetimeSetBy = node.LifetimeSetBy?.ToString(),
-            IsSuspended = node.IsSuspended,
-            Requests = [.. viewer.ListJoinRequests(node.Id).Answer!.Select(request => JoinRequestView.Of(request, names))],
+            IsNodeSuspended = node.IsSuspended,
+            IsOverdue = state.Tables.Ends.Nodes.TryGetValue(node.Id, out var end) && state.IsOverdue(end),
+            Requests = [.. viewer.ListJoinRequests(node.Id).Answer!.Select(request => JoinRequestView.Of(request, new(state)))],
             Removals = [.. RemovalTable.OfMachine(state, viewer, node.PublicKey).Take(NetworksMax)],
         };
     }
 }
 
 /// <summary>The place of a node in a network.</summary>
-internal sealed record MembershipView(ushort Network, string? Name, string Role, string Address, IReadOnlyList<string> Tags, bool IsSuspended);
+internal sealed record MembershipView(ushort Network, string? NetworkName, MemberView Member)
+{
+    public static IEnumerable<MembershipView> AllOf(NodeId node, Viewer viewer, MembershipState state) =>
+        from network in state.Tables.Members.NetworksOf(node)
+        let member = viewer.GetMember(network, node).Answer
+        where member is not null
+        select new MembershipView(network.Value, new Names(state).OfNetwork(network), MemberView.Of(member, state));
+}

@@ -8,10 +8,38 @@ internal static class RemovalTable
 {
     public static int Count(MembershipState state, NetworkId network) => Scan(state, network).Count();
 
-    public static TablePage<RemovalView> Read(MembershipState state, Viewer viewer, NetworkId network, TableSearch search, int? offset)
+    public static IEnumerable<NodeId> NodesOf(MembershipState state, NetworkId network) => Scan(state, network).Select(static row => row.Removal.Node);
+
+    /// <summary>A departure frees a machine's name, so the rows have the last name in the audit trail.</summary>
+    public static TablePage<RemovalView> Read(MembershipState state, Viewer viewer, NetworkId network, NodeSearch search, int? offset)
     {
-        var rows = Scan(state, network).Where(row => search.IsEmpty || Matches(state, row, search));
-        return SortedPage.Select(rows, NewestFirst, offset, row => Describe(state, viewer, network, row.Key));
+        var removed = NodesOf(state, network).ToHashSet();
+        var names = new NodeHistory(state).NamesIn(network).Where(given => removed.Contains(given.Node))
+            .DistinctBy(static given => given.Node).Take(removed.Count).ToDictionary(static given => given.Node, static given => given.Name);
+        HashSet<NodeId> found = search.IsExact ? [.. search.LookUp(viewer, NetworkId.Backbone)] : [];
+        return SortedPage.Select(Scan(state, network).Where(Matches), NewestFirst, offset, DescribeWithName);
+
+        bool Matches(Row row)
+        {
+            if (search.IsExact) return search.Key == row.Key || found.Contains(row.Removal.Node);
+            if (search.IsPartOf(row.Removal.CauseAt(state.ClusterTime).ToText()) || search.IsPartOf(names.GetValueOrDefault(row.Removal.Node))) return true;
+            return state.Tables.TryGetNode(row.Removal.Node, out var node) && search.MatchesExternalId(node.ExternalId);
+        }
+
+        RemovalView DescribeWithName(Row row)
+        {
+            var view = Describe(state, viewer, network, row.Key);
+            return view.Node is { } node ? view with { Node = node with { Name = names.GetValueOrDefault(row.Removal.Node) } } : view;
+        }
+    }
+
+    /// <summary>The state no longer has the keys of a deregistered node, so this reads all removals.</summary>
+    public static IEnumerable<RemovalView> OfDeregistered(MembershipState state, Viewer viewer, NodeId node)
+    {
+        foreach (var (key, removal) in state.Tables.Joins.Removals.From(default))
+        {
+            if (removal.Node == node && removal.CauseAt(state.ClusterTime) != RemovalCause.None) yield return Describe(state, viewer, key.Network, key.Pair);
+        }
     }
 
     public static IEnumerable<RemovalView> OfMachine(MembershipState state, Viewer viewer, PublicKey key)
@@ -32,16 +60,10 @@ internal static class RemovalTable
         }
     }
 
-    private static bool Matches(MembershipState state, Row row, TableSearch search)
-    {
-        if (search.Key == row.Key || search.Matches(row.Removal.Node) || search.Matches(row.Removal.CauseAt(state.ClusterTime).ToText())) return true;
-        return state.Tables.TryGetNode(row.Removal.Node, out var node) && search.Matches(node.ExternalId);
-    }
-
     private static int NewestFirst(Row one, Row other) => (other.Removal.Revision, other.Key).CompareTo((one.Removal.Revision, one.Key));
 
     private static RemovalView Describe(MembershipState state, Viewer viewer, NetworkId network, PublicKey key) =>
-        RemovalView.Of(network, viewer.ListRemovals(network, key).Answer!.Items[0], new(viewer), state);
+        RemovalView.Of(network, viewer.ListRemovals(network, key).Answer!.Items[0], state);
 
     private readonly record struct Row(PublicKey Key, Removal Removal);
 }

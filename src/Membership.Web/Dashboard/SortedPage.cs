@@ -7,7 +7,7 @@ namespace Membership.Web.Dashboard;
 /// <param name="PageSize">The number of rows on a full page.</param>
 internal sealed record TablePage<T>(IReadOnlyList<T> Items, int Total, int Offset, int PageSize);
 
-/// <summary>Selects one page from unsorted rows in a single pass. It holds only the rows up to the end of that page.</summary>
+/// <summary>Selects one page of rows in a single pass. It holds only the rows up to the end of that page.</summary>
 internal static class SortedPage
 {
     private const int Size = 100;
@@ -21,6 +21,13 @@ internal static class SortedPage
     {
         var staysOnPage = indexInTable >= offset && indexInTable - offset <= Math.Max(indexOnPage, Size - ScreenRows);
         return staysOnPage ? offset : indexInTable - indexOnPage;
+    }
+
+    /// <summary>Returns the requested page of rows that are already in order, or the last page. It reads no row after that page.</summary>
+    public static TablePage<TView> Slice<TRow, TView>(IEnumerable<TRow> sorted, int total, int offset, Func<TRow, TView> describe)
+    {
+        var skipped = offset < total ? Math.Max(offset, 0) : LastOffset(total);
+        return new([.. sorted.Skip(skipped).Take(Math.Min(Size, total - skipped)).Select(describe)], total, skipped, Size);
     }
 
     /// <summary>Returns the requested page, or the last page if the table is shorter. The order must have no ties.</summary>
@@ -37,10 +44,12 @@ internal static class SortedPage
             else lastFirst.EnqueueDequeue(default, row);
         }
 
-        if (skipped >= total) skipped = Math.Max(total - 1, 0) / Size * Size;
+        if (skipped >= total) skipped = LastOffset(total);
         var items = new List<TView>();
         while (lastFirst.Count > skipped && lastFirst.TryDequeue(out _, out var last)) items.Add(describe(last));
         items.Reverse();
         return new(items, total, skipped, Size);
     }
+
+    private static int LastOffset(int total) => Math.Max(total - 1, 0) / Size * Size;
 }

@@ -1,4 +1,5 @@
 // Shows the cluster, and changes of replicas and leaders.
+import { showAddressAdvice } from "./addresses.js";
 import { showCharts } from "./charts.js";
 import { byId, clock, count, duration, keep, make, setText, setTitle, usage } from "./rows.js";
 
@@ -22,6 +23,7 @@ export function showCluster(view) {
   byId("tolerance").classList.toggle("warn", view.tolerance?.failures === 0);
   keep(byId("replicas"), view.replicas, replica => replica.id, createReplica, (element, replica) => showReplica(element, replica, view));
   if (view.counts) showCounts(view.counts);
+  showAddressAdvice(view);
   if (shown) for (const text of changes(shown, view)) tell(text, view.time);
   shown = view;
 }
@@ -98,6 +100,7 @@ const ageOf = own => own.snapshotAge === null ? "age unknown," : `${duration(own
 
 function showCounts(counts) {
   const parts = [["Nodes", counts.nodes, counts.nodesMax], ["Networks", counts.networks, counts.networksMax], ["Memberships", counts.members, 0]];
+  if (counts.range) parts.push([`IP addresses in ${counts.range.cidr}`, counts.range.used, counts.range.capacity]);
   keep(byId("counts"), parts, part => part[0],
     ([name]) => make("div", {}, make("dt", { text: name }), make("dd")),
     (element, [name, used, max]) => {

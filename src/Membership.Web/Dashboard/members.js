@@ -1,11 +1,31 @@
 // The member table, and one member with its peers.
-import { auditUrl, networkUrl, nodeUrl } from "./routes.js";
-import { ask, count, make, moment, plural, redraw } from "./rows.js";
+import { conflictNotice } from "./addresses.js";
+import { claimNote, distinct, ipAddress, lastSeen, statusMarks } from "./machines.js";
+import { auditUrl, memberLink, memberUrl, networkUrl, nodeUrl } from "./routes.js";
+import { ask, count, make, plural, redraw } from "./rows.js";
 import {
-  capitalized, dataTable, date, dropdown, facts, filterBar, note, offsetOf, pager, pill, searchBox, seconds, showOptions, soft, statusName, tagLink,
+  capitalized, dataTable, date, dropdown, facts, filterBar, note, numberIn, offsetOf, pager, pill, searchBox, seconds, showOptions, soft, statusName,
+  tagLink,
 } from "./tables.js";
 
-const nameOf = member => member.name ?? `Node ${member.node}`;
+const unseenPeriods = [3600, 86400, 7 * 86400, 30 * 86400, 90 * 86400];
+
+const nonPeerReasons = {
+  self: "it is this member itself",
+  isolated: "this member has no peers",
+  waiting: "it is waiting for approval",
+  enrolling: "a host has yet to run its enrolment steps",
+  suspended: "it is suspended",
+  collision: "this machine has its IP address for another node",
+  rules: "no peer rule connects their tags",
+};
+
+// A row of the backbone has its names and addresses in its memberships.
+const valuesOf = (row, field) => distinct([row, ...row.memberships], field);
+
+const nameOf = row => valuesOf(row, "name").join(", ") || "Node";
+
+const addressesOf = row => valuesOf(row, "ipAddress").map(ipAddress);
 
 const roleOf = ({ member }) => [member.role === "member" ? soft("Member") : make("b", { text: capitalized(member.role) })];
 
@@ -20,39 +40,38 @@ function expiryOf({ fixedExpiry, lifetimeS, lapsesAt }) {
   return fixedExpiry ? [date(fixedExpiry), note(lease)] : [lease];
 }
 
-const statusOf = ({ member, lapsesAt, renewedAt }) => [
-  member.awaitsApproval && pill("Awaits approval", "warn"),
-  member.isSuspended && (!member.awaitsApproval || member.isNodeSuspended) && pill("Suspended", "warn"),
-  !member.isSuspended && !lapsesAt && pill("Active", "good"),
-  member.isNodeSuspended && note("in all networks"),
-  lapsesAt && pill("Not renewing", "bad"),
-  lapsesAt && note(renewedAt ? "last renewed" : "no renewal recorded"),
-  renewedAt && note(moment(renewedAt)),
-];
+const statusOf = ({ member, memberships, lapsesAt }) => statusMarks(member, memberships, lapsesAt !== null);
 
 function columnsOf({ network, member: subject }) {
-  const urlOf = node => network === 0 ? nodeUrl(node) : networkUrl(network, `members/${node}`);
-  const linkTo = ({ member }) => [make("a", { href: urlOf(member.node), text: nameOf(member) }), " ", soft(`#${member.node}`)];
+  const linkTo = row => [
+    make("a", { href: memberUrl(network, row.member.node) }, nameOf(row), " ", soft(`#${row.member.node}`)),
+    [row, ...row.memberships].map(({ member }) => claimNote(member)).find(Boolean),
+  ];
+  const rulesOf = ({ rules }) => rules.map(text => make("code", { className: "rule", text }));
   return [
     { id: "name", title: "Name", sortable: true, cell: linkTo },
-    network !== 0 && { id: "role", title: "Role", sortable: true, cell: roleOf },
+    { id: "address", title: "IP address", sortable: true, cell: addressesOf },
+    { id: "external", title: "External id", sortable: true, cell: ({ member }) => [member.externalId] },
+    network !== 0 && !subject && { id: "role", title: "Role", sortable: true, cell: roleOf },
     network !== 0 && { id: "tags", title: "Tags", cell: ({ member }) => member.tags.map(tag => tagLink(network, tag)) },
+    subject && { id: "rules", title: "Connected by", cell: rulesOf },
     { id: "numbers", title: "Numbers", sortable: true, cell: numbersOf },
-    { id: "expiry", title: "Expiry", sortable: true, cell: expiryOf },
-    subject
-      ? { id: "rules", title: "Connected by", cell: ({ rules }) => rules.map(text => make("code", { className: "rule", text })) }
-      : { id: "status", title: "Status", sortable: true, cell: statusOf },
+    !subject && { id: "expiry", title: "Expiry", sortable: true, cell: expiryOf },
+    { id: "seen", title: "Last seen", sortable: true, cell: ({ member }) => [lastSeen(member.lastSeen)] },
+    { id: "status", title: "Status", sortable: true, cell: statusOf },
   ].filter(Boolean);
 }
 
 export function membersPanel(route) {
   const tags = dropdown("tag", "Tag");
   const statuses = dropdown("status", "Status");
-  const filters = filterBar(route.query, searchBox("Search by name, #id, tag or number"), tags, statuses);
+  const unseen = dropdown("unseenFor", "Last seen");
+  const filters = filterBar(route.query, searchBox("Name, IP address, id, external id or tag"), tags, statuses, unseen);
+  const nonPeers = make("ul", { className: "non-peers" });
   const table = dataTable(route.member ? "Peers" : "Members", columnsOf(route), row => row.member.node);
   const pages = pager();
   const profile = make("div", { className: "profile" });
-  const list = make("div", { className: "members" }, filters.element, table.element, pages.element);
+  const list = make("div", { className: "members" }, filters.element, nonPeers, table.element, pages.element);
   let rows = [];
   tags.hidden = route.network === 0;
 
@@ -63,50 +82,66 @@ export function membersPanel(route) {
     load(query, signal, isLive) {
       const anchorIndex = table.firstVisible();
       const anchor = isLive && anchorIndex > 0 ? rows[anchorIndex]?.position : null;
-      const parameters = { ...query, offset: offsetOf(query), descending: Boolean(query.descending), peersOf: route.member, anchor, anchorIndex };
+      const checked = { offset: offsetOf(query), unseenFor: numberIn(query.unseenFor), descending: Boolean(query.descending) };
+      const parameters = { ...query, ...checked, peersOf: route.member, anchor, anchorIndex };
       if (!isLive) rows = [];
       return ask(`api/networks/${route.network}/member-table`, parameters, signal);
     },
-    show(summary, query, { table: page, subject }) {
-      const tagOptions = summary.tags.filter(({ tag }) => tag !== "*").map(({ tag, members }) => [tag, counted(tag, members)]);
-      const statusOptions = Object.entries(summary.statuses).map(([status, members]) => [status, counted(capitalized(statusName(status)), members)]);
+    needsSummary: false,
+    show(summary, query, { table: page, subject, conflicts, ...found }) {
+      const tagOptions = (summary?.tags ?? []).filter(({ tag }) => tag !== "*").map(({ tag, members }) => [tag, counted(tag, members)]);
+      const statusOptions = Object.entries(summary?.statuses ?? {}).map(([status, members]) => [status, counted(capitalized(statusName(status)), members)]);
+      const periods = new Set([...unseenPeriods.map(String), numberIn(query.unseenFor)].filter(Boolean));
       showOptions(tags, [["", "All tags"], ...tagOptions], query.tag);
       showOptions(statuses, [["", "Any status"], ...statusOptions], query.status);
+      showOptions(unseen, [["", "Last seen: any"], ...[...periods].map(period => [period, `Not seen for ${seconds(period)}`])], query.unseenFor);
+      table.showColumn("address", found.hasAddresses);
+      table.showColumn("numbers", found.hasNumbers);
       filters.show(plural(page.total, route.member ? "peer" : "member"));
       rows = page.items;
       table.show(rows, explainEmpty(query, subject), query);
       pages.show(page);
       if (!route.member) return;
       list.hidden = !subject;
-      redraw(profile, ...subject ? describe(route.network, subject) : [describeAbsent(route)]);
+      redraw(nonPeers, ...found.nonPeers.map(({ node, reason }) =>
+        make("li", { className: "notice" }, memberLink(route.network, node), ` is not a peer, because ${nonPeerReasons[reason]}.`)));
+      redraw(profile, ...subject ? describe(route.network, subject, conflicts) : [describeAbsent(route)]);
     },
   };
 }
 
 function explainEmpty(query, subject) {
-  if (subject?.member.awaitsApproval) return "This member awaits approval, so it has no peers.";
-  if (subject?.member.isSuspended) return "This member is suspended, so it has no peers.";
-  if (query.status === "overdue" && !query.search && !query.tag) return "Every machine with a lease has renewed within half its lifetime.";
-  if (query.search || query.tag || query.status) return "No members match these filters.";
+  const status = subject?.member.status;
+  if (status === "waiting") return "This member is waiting for approval, so it has no peers.";
+  if (status === "enrolling") return "This member has no peers until a host has run its enrolment steps. If this lasts, the host's log says why.";
+  if (status === "suspended") return "This member is suspended, so it has no peers.";
+  const hasOthers = query.search || query.tag || query.unseenFor;
+  if (query.status === "overdue" && !hasOthers) return "Every machine with a lease has renewed within half its lifetime.";
+  if (query.status || hasOthers) return `No ${subject ? "peers" : "members"} match these filters.`;
   return subject ? "No rule connects this member to another active member." : "This network has no members.";
 }
 
-function describe(network, row) {
+function describe(network, row, conflicts) {
   const { member } = row;
+  const request = make("a", { href: networkUrl(network, "requests", { search: `#${member.node}` }), text: "See its request" });
   const setBy = setter => setter && note(`set by ${setter.replace("_", " ")}`);
   return [
     make("div", { className: "heading" },
-      make("h3", {}, nameOf(member), " ", soft(`#${member.node}`)),
+      make("h3", {}, nameOf(row), " ", soft(`#${member.node}`)),
       make("a", { href: nodeUrl(member.node), text: "Public key and other networks" })),
     facts([
-      ["Status", ...statusOf(row)],
+      ["Status", ...statusOf(row), claimNote(member), member.status === "waiting" && make("small", {}, request)],
+      ["IP address", ...addressesOf(row)],
+      ["External id", member.externalId],
+      ["Last seen", lastSeen(member.lastSeen) || soft("Not recorded")],
       ["Role", ...roleOf(row), member.taskExec && note("task exec")],
       ["Tags", ...member.tags.map(tag => tagLink(network, tag)), setBy(member.tagsSetBy)],
-      ["Numbers", ...numbersOf(row)],
+      row.numbers.length > 0 && ["Numbers", ...numbersOf(row)],
       ["Expiry", ...expiryOf(row), setBy(member.expirySetBy)],
       ["Joined", date(member.joinedAt)],
       ["Node address", make("code", { text: member.address })],
     ]),
+    make("ul", { className: "conflicts" }, ...conflicts.map(conflictNotice)),
     make("h3", { text: "Peers in this network" }),
   ];
 }

@@ -1,5 +1,6 @@
 // The view of one network: its header, its tabs and the panel of the current tab.
 // A panel is { elements, load, show }. `load` fetches what the panel needs beyond the network's summary.
+// The summary of a large network takes a scan, so a panel with `needsSummary: false` is shown before it arrives.
 import { keysPanel, removalsPanel, requestsPanel } from "./joins.js";
 import { membersPanel } from "./members.js";
 import { networkUrl, nodeLink, readRoute } from "./routes.js";
@@ -11,7 +12,7 @@ const tabs = [
   { id: "members", title: "Members", create: membersPanel, total: ({ network }) => network.members, onBackbone: true },
   { id: "rules", title: "Peer rules", create: rulesPanel, total: ({ network }) => rulesOf(network).length },
   { id: "keys", title: "Join keys", create: keysPanel, total: summary => summary.joinKeys },
-  { id: "requests", title: "Requests", create: requestsPanel, total: summary => summary.requests },
+  { id: "requests", title: "Requests", create: requestsPanel, total: summary => summary.requests + summary.statuses.waiting },
   { id: "removals", title: "Removals", create: removalsPanel, total: summary => summary.removals },
   { id: "settings", title: "Settings", create: settingsPanel, onBackbone: true },
 ];
@@ -20,6 +21,9 @@ const tabsOf = network => tabs.filter(tab => network !== 0 || tab.onBackbone);
 
 let view = null;
 let request = null;
+
+// The last summary of the open network, and the request for the next one. Both outlast a change of the tab or the filters.
+let counts = { summary: null, pending: null };
 
 export function openNetwork(route) {
   request?.abort();
@@ -36,6 +40,7 @@ export function closeNetwork() {
 }
 
 function clear(title) {
+  counts = { summary: null, pending: null };
   for (const id of ["network-badges", "network-description", "network-problem", "tabs", "panel"]) byId(id).replaceChildren();
   setText(byId("network-title"), title);
   setTitle({ view: title });
@@ -47,21 +52,42 @@ export async function loadNetwork({ isLive }) {
   request = new AbortController();
   const { signal } = request;
   const { query } = readRoute();
-  const url = location.hash;
-  let summary, data;
+  let url = location.hash;
   try {
-    [summary, data] = await Promise.all([ask(`api/networks/${view.network}/summary`, {}, signal), view.panel.load?.(query, signal, isLive)]);
+    const loading = view.panel.load?.(query, signal, isLive);
+    const counting = loadSummary(isLive);
+
+    // A failure is reported below, unless the panel's load has failed first.
+    counting.catch(() => {});
+    const data = await loading;
+    const isReady = counts.summary || view.panel.needsSummary === false;
+    if (!isLive && isReady && counts.pending) show(data, false);
+    await counting;
+    show(data, isLive);
+    return true;
   } catch (problem) {
     return signal.aborted || showProblem(problem);
   }
-  if (signal.aborted || url !== location.hash) return true;
 
-  const restoreScroll = isLive ? anchorScroll() : null;
-  showHeader(summary);
-  view.panel.show(summary, query, data);
-  if (!view.panel.elements[0].isConnected) byId("panel").replaceChildren(...view.panel.elements);
-  restoreScroll?.();
-  return true;
+  function show(data, keepsScroll) {
+    if (signal.aborted || url !== location.hash) return;
+    const restoreScroll = keepsScroll ? anchorScroll() : null;
+    if (counts.summary) showHeader(counts.summary);
+    view.panel.show(counts.summary, query, data);
+    if (!view.panel.elements[0].isConnected) byId("panel").replaceChildren(...view.panel.elements);
+    restoreScroll?.();
+
+    // The pager may have corrected the offset.
+    url = location.hash;
+  }
+}
+
+// A search or another page changes no count, so only a live update asks again.
+async function loadSummary(isLive) {
+  const mine = counts;
+  if (!isLive && mine.summary && !mine.pending) return;
+  mine.pending ??= ask(`api/networks/${view.network}/summary`).finally(() => mine.pending = null);
+  mine.summary = await mine.pending;
 }
 
 function showProblem({ status, message }) {
@@ -94,7 +120,8 @@ function showHeader(summary) {
   setText(byId("network-title"), network.name);
   setText(byId("network-description"), network.id === 0 ? "Every registered node is a member of the backbone." : network.description);
   redraw(byId("network-badges"), pill(`#${network.id}`),
-    shortcut("active", "good"), shortcut("overdue", "bad"), shortcut("suspended", "warn"), shortcut("expiring", "soft"));
+    shortcut("active", "good"), shortcut("waiting", "info"), shortcut("enrolling", "info"), shortcut("overdue", "bad"), shortcut("suspended", "warn"),
+    shortcut("expiring", "soft"));
   keep(byId("tabs"), tabsOf(network.id), tab => tab.id,
     tab => make("a", { href: networkUrl(network.id, tab.id) }, `${tab.title} `, make("span", { className: "total" })),
     (link, tab) => {
@@ -116,8 +143,8 @@ function settingsPanel() {
       ["Enterprise", yesOrNo(network.enterprise)],
       ["Managed", yesOrNo(network.isManaged)],
       ["Expression policy", yesOrNo(network.hasExprPolicy)],
-      network.joinTokenSetBy && ["Join token set by", nodeLink(network.joinTokenSetBy)],
-      network.adminTokenSetBy && ["Admin token set by", nodeLink(network.adminTokenSetBy)],
+      network.joinTokenSetBy && ["Join token set by", nodeLink({ id: network.joinTokenSetBy })],
+      network.adminTokenSetBy && ["Admin token set by", nodeLink({ id: network.adminTokenSetBy })],
     ])),
   };
 }

@@ -1,6 +1,6 @@
 // Lists the networks and the pending invites on the overview. Lists are loaded in parts.
 import { networkUrl } from "./routes.js";
-import { ask, byId, count, duration, keep, make, named, setText } from "./rows.js";
+import { ask, byId, count, duration, keep, labelOf, make, named, setText } from "./rows.js";
 
 const pageSize = 50;
 
@@ -71,11 +71,13 @@ function showNetworks(items) {
   keep(byId("network-list"), items, network => network.id, createNetwork, showNetwork);
 }
 
-const createNetwork = network =>
-  make("li", {}, make("a", { href: networkUrl(network.id) }, make("span", { className: "name" }), make("span", { className: "facts" })));
+const createNetwork = network => make("li", {}, make("a", { href: networkUrl(network.id) },
+  ...["name", "pill info", "facts"].map(className => make("span", { className }))));
 
 function showNetwork(element, network) {
   setText(element.querySelector(".name"), network.name);
+  element.querySelector(".pill").hidden = network.waiting === 0;
+  setText(element.querySelector(".pill"), network.waiting > 0 ? `${count(network.waiting)} waiting` : "");
   const noun = `${network.id === 0 ? "node" : "member"}${network.members === 1 && network.membersMax <= 1 ? "" : "s"}`;
   const used = `${count(network.members)}${network.membersMax > 0 ? ` of ${count(network.membersMax)}` : ""} ${noun}`;
   const facts = [
@@ -87,12 +89,12 @@ function showNetwork(element, network) {
 }
 
 function showInvites(body, items) {
-  keep(body, items, invite => `${invite.network}.${invite.target}`,
+  keep(body, items, invite => `${invite.network}.${invite.target.id}`,
     () => make("tr", {}, ...[1, 2, 3].map(() => make("td", { className: "name" })), make("td")),
     (row, invite) => {
       setText(row.children[0], named(invite.network, invite.name));
-      setText(row.children[1], named(invite.target, invite.targetName));
-      setText(row.children[2], named(invite.inviter, invite.inviterName));
+      setText(row.children[1], labelOf(invite.target));
+      setText(row.children[2], labelOf(invite.inviter));
       setText(row.lastElementChild, duration(invite.left));
     });
 }

@@ -1,5 +1,6 @@
 // Shows new events and the audit trail.
-import { ask, byId, clock, keep, make, moment, plural } from "./rows.js";
+import { auditUrl } from "./routes.js";
+import { ask, byId, clock, keep, make, moment, plural, redraw, setText } from "./rows.js";
 
 const eventsMax = 200;
 let paused = false;
@@ -46,13 +47,24 @@ function textOf(key, value) {
   return value === "" ? '""' : value;
 }
 
+// The actions whose attributes alone would not say what happened.
+const sentences = {
+  "address_range.set": ({ range }) => range === "none" ? "Machines now get no IP addresses." : `Machines now get their IP addresses from ${range}.`,
+  "member.renamed": ({ target_node_id: node, name }) => `Node #${node} got the name ${name}.`,
+  "enrolment.finished": ({ target_node_id: node }) => `The enrolment steps of node #${node} are done, so it gets its peers.`,
+  "member.suspension_set": ({ target_node_id: node, awaits_approval: waits }) => waits && `Node #${node} is waiting for approval.`,
+};
+
 function createRecord(record, timeOf) {
   const nameOf = key => record.names[key] ? ` (${record.names[key]})` : "";
   const attributes = Object.entries(record.attributes)
     .map(([key, value]) => `${key} ${textOf(key, value)}${nameOf(key)}`);
+  const role = record.actor.startsWith(record.actorRole) ? "" : ` as ${record.actorRole}`;
+  const sentence = sentences[record.action]?.(record.attributes);
   return make("li", { className: "fresh" },
     make("time", { text: timeOf(record.time), datetime: new Date(record.time).toISOString() }),
-    make("b", { text: record.action }), ` by ${record.actor}${nameOf("actor")}${record.actor.startsWith(record.actorRole) ? "" : ` as ${record.actorRole}`}, revision ${record.revision}`,
+    make("b", { text: record.action }), ` by ${record.actor}${nameOf("actor")}${role}, revision ${record.revision}`,
+    sentence ? make("span", { className: "sentence", text: sentence }) : "",
     make("span", { className: "attributes", text: attributes.join(" · ") }));
 }
 
@@ -61,6 +73,7 @@ function createRecord(record, timeOf) {
 const pageSize = 50;
 const textFilters = ["network", "node", "revision", "action", "actor"];
 let parameters = {};
+let isResolved = false;
 let found = [];
 let next = null;
 let turn = 0;
@@ -73,7 +86,7 @@ for (const action of [
   "invite.responded", "invite.revoked", "invite.expired", "cluster.time_corrected", "value.declared", "member.expiry_set", "node.expiry_set",
   "node.ephemeral_set", "join_key.created", "join_key.removed", "join_request.created", "join_request.removed", "signing_key.rotated",
   "removal.lifted", "request.recorded", "network.peer_rules_changed", "member.suspension_set", "node.suspension_set",
-  "cluster.held_records_changed",
+  "cluster.held_records_changed", "address_range.set", "member.renamed", "enrolment.finished",
 ]) byId("actions").append(make("option", { value: action }));
 
 const form = byId("audit-search");
@@ -83,6 +96,7 @@ form.addEventListener("submit", event => {
   // "Older records" continues this search, whatever is typed afterwards.
   const words = Object.fromEntries(textFilters.map(name => [name, form.elements[name].value.trim().replace(/^#/, "")]));
   parameters = { ...words, since: timeIn("since"), until: timeIn("until") };
+  isResolved = false;
   found = [];
   next = null;
   look();
@@ -108,11 +122,39 @@ export function resetRecords() {
 
 const timeIn = name => form.elements[name].value ? new Date(form.elements[name].value).getTime() : null;
 
+// Returns the id that a field's name or IP address stands for. If there is not exactly one, it throws an error with the matches.
+async function resolveNode(text, withId) {
+  if (/^#?\d{0,18}$/.test(text)) return text.replace("#", "");
+  const { items, former, hasMore } = await ask("api/nodes", { search: text, network: parameters.network });
+  const places = node => node.networks.map(({ networkName, member }) => `${member.name ?? "unnamed"} in ${networkName}`);
+  const matches = [
+    ...items.map(node => ({ id: node.id, detail: places(node).slice(0, 3).join(", ") || "in no network" })),
+    ...former.map(node => ({ id: node.id, detail: node.isRegistered ? "had this name" : "deregistered" })),
+  ];
+  if (matches.length === 1) return matches[0].id;
+  const { since, until, ...words } = parameters;
+  const links = matches.map(({ id, detail }) =>
+    make("li", {}, make("a", { href: auditUrl({ ...words, ...withId(id) }), text: `Node #${id}` }), ` (${detail})`));
+  const several = `${matches.length} nodes${hasMore ? " and more" : ""} match “${text}”. Choose one:`;
+  throw Object.assign(new Error(matches.length === 0 ? `No node matches “${text}”.` : several), { links });
+}
+
+async function resolveNodes() {
+  const node = await resolveNode(parameters.node, id => ({ node: id }));
+  const [, caller] = parameters.actor.match(/^node:(.+)$/) ?? [];
+  const actor = caller ? `node:${await resolveNode(caller, id => ({ actor: `node:${id}` }))}` : parameters.actor;
+  return { ...parameters, node, actor };
+}
+
 // An answer searches a limited number of records, so a rare record takes several requests.
 async function look() {
   const mine = ++turn;
   const wanted = found.length + pageSize;
+  let links = [];
   try {
+    const resolved = isResolved ? parameters : await resolveNodes();
+    if (mine !== turn) return;
+    [parameters, isResolved] = [resolved, true];
     do {
       const page = await ask("api/audit", { ...parameters, before: next, limit: wanted - found.length });
       if (mine !== turn) return;
@@ -123,8 +165,12 @@ async function look() {
     const reason = found.length > 0 ? "" : isFiltered ? "No records match these filters, or the trail no longer has them. " : "Nothing had changed yet. ";
     byId("audit-note").textContent = `${reason}This is the trail at ${clock(Date.now())}. Search again for newer records.`;
   } catch (problem) {
-    byId("audit-result").textContent = `Request failed: ${problem.message}.`;
+    if (mine !== turn) return;
+    links = problem.links ?? [];
+    setText(byId("audit-result"), problem.links ? problem.message : `Request failed: ${problem.message}.`);
+    setText(byId("audit-note"), "");
   }
+  redraw(byId("audit-matches"), ...links);
   keep(byId("audit-list"), found, record => record.key, record => createRecord(record, moment));
   byId("audit-more").hidden = next === null;
 }

@@ -1,5 +1,5 @@
 // Maps the URL fragment to a view. Only the fragment changes, so relative requests keep working under any path prefix.
-import { make, named } from "./rows.js";
+import { labelOf, make, named } from "./rows.js";
 
 export function readRoute() {
   const [path, ...query] = location.hash.split("?");
@@ -22,9 +22,13 @@ export const nodeSearchUrl = search => withQuery("#nodes", { search });
 export const auditUrl = filters => withQuery("#audit", filters);
 
 // A removal from before state version 12 may not know its revision.
-export const removalLink = ({ node, revision }, text) => make("a", { href: auditUrl({ node, revision }), text });
+export const removalLink = ({ node, revision }, text) => make("a", { href: auditUrl({ node: node?.id, revision }), text });
 
-export const nodeLink = (id, name) => make("a", { href: nodeUrl(id), text: named(id, name) });
+export const nodeLink = node => make("a", { href: nodeUrl(node.id), text: labelOf(node) });
+
+export const memberUrl = (network, id) => network === 0 ? nodeUrl(id) : networkUrl(network, `members/${id}`);
+
+export const memberLink = (network, node) => make("a", { href: memberUrl(network, node.id), text: labelOf(node) });
 
 export const networkLink = (id, name, tab, query) => make("a", { href: networkUrl(id, tab, query), text: named(id, name) });
 

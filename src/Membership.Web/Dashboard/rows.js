@@ -75,6 +75,9 @@ export const listOf = (caption, columns, rows, none) => rows.length === 0
 
 export const named = (id, name) => name ? `${name} #${id}` : `#${id}`;
 
+// The external id says whose machine it is, so it never takes the place of the name.
+export const labelOf = ({ id, name, externalId }) => name || !externalId ? named(id, name) : `#${id} (external id ${externalId})`;
+
 // A browser refuses to fetch a relative address if the page's own address has a password.
 export const addressOf = path => new URL(path, location.origin + location.pathname);
 

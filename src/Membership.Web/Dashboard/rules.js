@@ -19,7 +19,7 @@ export function rulesPanel({ network, query }) {
     { id: "name", title: "Rule", cell: rule => [make("code", { text: rule.text })] },
     { id: "first", title: "Connects", cell: rule => side(rule.sides[0]) },
     { id: "second", title: "With", cell: rule => side(rule.sides[1]) },
-    { id: "status", title: "Warning", cell: rule => [rule.sides.some(tag => tag.active === 0) && pill("Unused", "warn")] },
+    { id: "status", title: "Warning", cell: rule => [rule.sides.some(tag => tag.connected === 0) && pill("Unused", "warn")] },
   ], rule => rule.text);
   return {
     elements: [notice, filters.element, matrix, legend, unused, list.element],
@@ -40,6 +40,7 @@ export function rulesPanel({ network, query }) {
       redraw(matrix, createMatrix(network, axis.slice(0, axisMax), new Set(texts)));
       setText(legend, "A filled cell is a rule between the active members of two tags, in both directions. A check mark follows from a rule for everyone (*)."
         + " A member with several tags has the peers of all of them."
+        + (summary.statuses.overdue > 0 ? " Members that are not renewing are not counted, but stay peers until they expire." : "")
         + (axis.length > axisMax ? ` Showing ${axisMax} of ${axis.length} tags. Select a tag to narrow the matrix.` : ""));
       unused.hidden = others.length === 0 || texts.includes("*:*");
       redraw(unused, "Tags that no rule names: ", ...others.slice(0, axisMax).map(({ tag }) => tagLink(network, tag)), others.length > axisMax && " and more");
@@ -68,5 +69,5 @@ function createCell(row, column, rules) {
     make("span", { className: "unseen", text: `${meaning} ` }), make("span", { className: "mark", text }));
   if (!row.sees.includes("*") && !row.sees.includes(column.tag)) return cell("apart", "no rule", "");
   if (!rules.has([row.tag, column.tag].sort().join(":"))) return cell("implied", "peers by a rule for everyone", "✓");
-  return cell(row.active === 0 || column.active === 0 ? "direct idle" : "direct", "peers", `${count(row.active)} ↔ ${count(column.active)}`);
+  return cell(row.connected === 0 || column.connected === 0 ? "direct idle" : "direct", "peers", `${count(row.active)} ↔ ${count(column.active)}`);
 }

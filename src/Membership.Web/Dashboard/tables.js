@@ -37,9 +37,17 @@ export function dataTable(caption, columns, keyOf) {
   const table = make("table", { className: "data", role: "table", "aria-label": caption }, make("thead", {}, make("tr", { role: "row" }, ...headers)), body);
   const empty = make("p", { className: "empty" });
   const createRow = () => make("tr", { role: "row" }, ...columns.map(({ id, title }) => make("td", { role: "cell", "data-column": id, "data-label": title })));
-  const showRow = (row, item) => columns.forEach((column, at) => redraw(row.children[at], ...column.cell(item)));
+  const omitted = new Set();
+  const showRow = (row, item) => columns.forEach((column, at) => {
+    row.children[at].hidden = omitted.has(column.id);
+    redraw(row.children[at], ...column.cell(item));
+  });
   return {
     element: make("div", { className: "card" }, table, empty),
+    showColumn(id, isShown) {
+      if (isShown) omitted.delete(id);
+      else omitted.add(id);
+    },
     firstVisible: () => [...body.children].findIndex(row => row.getBoundingClientRect().top >= 0),
     show(items, emptyText, { sort = "name", descending } = {}) {
       keep(body, items, keyOf, createRow, showRow);
@@ -47,6 +55,7 @@ export function dataTable(caption, columns, keyOf) {
       empty.hidden = items.length > 0;
       setText(empty, emptyText);
       columns.forEach((column, at) => {
+        headers[at].hidden = omitted.has(column.id);
         if (column.sortable && column.id === sort) headers[at].setAttribute("aria-sort", descending ? "descending" : "ascending");
         else headers[at].removeAttribute("aria-sort");
       });
@@ -60,7 +69,9 @@ function createHeader({ id, title, sortable }) {
   return header;
 }
 
-export const offsetOf = query => /^\d{1,9}$/.test(query.offset) ? query.offset : 0;
+export const numberIn = text => /^\d{1,9}$/.test(text) ? text : null;
+
+export const offsetOf = query => numberIn(query.offset) ?? 0;
 
 export function pager() {
   const range = soft("");

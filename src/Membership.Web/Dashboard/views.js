@@ -1,4 +1,5 @@
 // Switches between the overview and a network, and keeps the visible one up to date.
+import { refreshConflicts } from "./addresses.js";
 import { closeNetwork, loadNetwork, openNetwork } from "./network.js";
 import { refreshLists } from "./networks.js";
 import { findNodes, refreshNodes } from "./nodes.js";
@@ -17,6 +18,7 @@ let userLoad = null;
 let isRefreshing = false;
 let isStale = false;
 let hasFailed = false;
+let lastLoadTime = 0;
 
 // The times of the oldest change that no load has requested yet, and of the oldest one that a running load will show.
 let waitingSince = Infinity;
@@ -24,7 +26,7 @@ let loadingSince = Infinity;
 
 export const isViewBehind = () => hasFailed || Date.now() - Math.min(waitingSince, loadingSince) >= delayMax;
 
-const loadOverview = () => Promise.all([refreshLists(), refreshNodes()]).then(() => true, () => false);
+const loadOverview = () => Promise.all([refreshLists(), refreshNodes(), refreshConflicts()]).then(() => true, () => false);
 
 async function load(isLive) {
   loadingSince = Math.min(loadingSince, waitingSince, Date.now());
@@ -42,7 +44,7 @@ export function concernsView({ action, attributes }) {
   return (attributes.network_id ?? network) === network;
 }
 
-// Reloads at most once per second however many events arrive, less often if the server is slow, and never in a background tab.
+// Reloads at most once per second however many events arrive, less often if the server stays slow, and never in a background tab.
 export async function refresh() {
   isStale = true;
   waitingSince = Math.min(waitingSince, Date.now());
@@ -55,7 +57,11 @@ export async function refresh() {
       const started = performance.now();
       const succeeded = await load(true);
       if (!succeeded) isStale ||= byId("link").dataset.state !== "lost";
-      const pause = succeeded ? Math.min(pauseMax, pausePerLoadTime * (performance.now() - started)) : 0;
+
+      // One slow load may have met a stall that is over, so the faster of the last two sets the pace.
+      const loadTime = succeeded ? performance.now() - started : 0;
+      const pause = Math.min(pauseMax, pausePerLoadTime * Math.min(loadTime, lastLoadTime));
+      lastLoadTime = loadTime;
       await new Promise(resolve => setTimeout(resolve, Math.max(pauseMin, pause)));
     }
   } finally {
