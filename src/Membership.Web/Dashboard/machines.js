@@ -9,6 +9,9 @@ export const distinct = (memberships, field) => [...new Set(memberships.map(({ m
 
 export const ipAddress = text => make("code", { className: "ip", text });
 
+// A long email address wraps at its @.
+export const externalId = text => text?.split(/(?=@)/).flatMap((part, at) => at === 0 ? [part] : [make("wbr"), part]) ?? [];
+
 export const lastSeen = time => time && date(time);
 
 export const statusPill = status => pill(capitalized(status), tones[status]);

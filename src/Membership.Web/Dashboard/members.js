@@ -1,6 +1,6 @@
 // The member table, and one member with its peers.
 import { conflictNotice } from "./addresses.js";
-import { claimNote, distinct, ipAddress, lastSeen, statusMarks } from "./machines.js";
+import { claimNote, distinct, externalId, ipAddress, lastSeen, statusMarks } from "./machines.js";
 import { auditUrl, memberLink, memberUrl, networkUrl, nodeUrl } from "./routes.js";
 import { ask, count, make, plural, redraw } from "./rows.js";
 import {
@@ -51,7 +51,7 @@ function columnsOf({ network, member: subject }) {
   return [
     { id: "name", title: "Name", sortable: true, cell: linkTo },
     { id: "address", title: "IP address", sortable: true, cell: addressesOf },
-    { id: "external", title: "External id", sortable: true, cell: ({ member }) => [member.externalId] },
+    { id: "external", title: "External id", sortable: true, cell: ({ member }) => externalId(member.externalId) },
     network !== 0 && !subject && { id: "role", title: "Role", sortable: true, cell: roleOf },
     network !== 0 && { id: "tags", title: "Tags", cell: ({ member }) => member.tags.map(tag => tagLink(network, tag)) },
     subject && { id: "rules", title: "Connected by", cell: rulesOf },
@@ -132,7 +132,7 @@ function describe(network, row, conflicts) {
     facts([
       ["Status", ...statusOf(row), claimNote(member), member.status === "waiting" && make("small", {}, request)],
       ["IP address", ...addressesOf(row)],
-      ["External id", member.externalId],
+      ["External id", ...externalId(member.externalId)],
       ["Last seen", lastSeen(member.lastSeen) || soft("Not recorded")],
       ["Role", ...roleOf(row), member.taskExec && note("task exec")],
       ["Tags", ...member.tags.map(tag => tagLink(network, tag)), setBy(member.tagsSetBy)],

@@ -1,5 +1,5 @@
 // Finds a node by its id, name, IP address, external id or key, and shows its networks and invites.
-import { claimNote, distinct, ipAddress, statusMarks, statusPill } from "./machines.js";
+import { claimNote, distinct, externalId, ipAddress, statusMarks, statusPill } from "./machines.js";
 import { auditUrl, networkLink, nodeLink, nodeSearchUrl, removalLink } from "./routes.js";
 import { ask, byId, count, duration, labelOf, listOf, make, moment, named, plural, redraw, setText } from "./rows.js";
 import { facts, note, soft } from "./tables.js";
@@ -59,7 +59,7 @@ function createNode(node) {
     make("h3", {}, distinct(node.networks, "name").slice(0, 3).join(", ") || "Node", " ", soft(`#${node.id}`)),
     facts([
       ["Status", ...statusMarks(node, node.networks, node.isOverdue)],
-      ["External id", node.externalId],
+      ["External id", ...externalId(node.externalId)],
       ["Last seen", node.lastSeen ? moment(node.lastSeen) : soft("Not recorded")],
     ]),
     listOf("Networks of the node", ["Member of", "Name", "IP address", "Status"], networks, "The node is not a member of any network."),
