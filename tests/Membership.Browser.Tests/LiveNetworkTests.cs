@@ -20,7 +20,8 @@ public sealed class LiveNetworkTests(RunningCluster cluster, PageBrowser browser
         var nodes = await AddAsync(network, Enumerable.Range(0, 4_999).Select(number => $"host-{number:0000}"));
         foreach (var width in new[] { 1280, 390 })
         {
-            await using var page = await browser.OpenAsync(UrlOf(network, "members"), new() { ViewportSize = new() { Width = width, Height = 800 } });
+            await using var page = await browser.OpenAsync(
+                UrlOf(network, "members?sort=external"), new() { ViewportSize = new() { Width = width, Height = 800 } });
             await Expect(page[".result"]).ToHaveTextAsync("5,000 members");
             await page.Button("Last").ClickAsync();
             await Expect(page[".pager span"]).ToHaveTextAsync("4,901–5,000 of 5,000");
@@ -88,7 +89,7 @@ public sealed class LiveNetworkTests(RunningCluster cluster, PageBrowser browser
         async Task AssertTextAsync(string tab)
         {
             await page.OpenTabAsync(tab);
-            await Expect(page.Column("name").First).ToContainTextAsync(Markup);
+            await Expect(page.Rows.Last).ToContainTextAsync(Markup);
             Assert.Equal(0, await page["main img, main script"].CountAsync());
         }
     }
@@ -104,9 +105,15 @@ public sealed class LiveNetworkTests(RunningCluster cluster, PageBrowser browser
         (await Client.AllocateValueAsync(Scope.Of(owner.Id), "serial", 7, 9)).Require();
         await using var page = await browser.OpenAsync(UrlOf(network, "members"));
         await Expect(page[".number"]).ToHaveTextAsync(["ip 53", "serial (node) 7"]);
+        await page.AssertAccessibleAsync();
+        await page["#panel input"].FillAsync("ip=54");
+        await Expect(page[".result"]).ToHaveTextAsync("0 members");
+        await page["#panel input"].FillAsync("ip=53");
+        await Expect(page[".result"]).ToHaveTextAsync("1 member");
+        await page.Button("Clear filters").ClickAsync();
         (await Client.SetValueAsync(member, "ip", "100.64.0.53")).Require();
         await Expect(page[".number"]).ToHaveTextAsync(["ip Invalid", "serial (node) 7"]);
-        await page["#panel input"].FillAsync("73914682");
+        await page["#panel input"].FillAsync("pin=73914682");
         await Expect(page[".result"]).ToHaveTextAsync("0 members");
     }
 
@@ -151,6 +158,45 @@ public sealed class LiveNetworkTests(RunningCluster cluster, PageBrowser browser
         (await Client.DeleteNetworkAsync(network)).Require();
         await Expect(page["#network-title"]).ToHaveTextAsync("Network not found");
         await Expect(page.Rows).ToHaveCountAsync(0);
+    }
+
+    [BrowserFact]
+    public async Task Shows_and_searches_members_while_the_summary_is_still_loading()
+    {
+        var (network, owner) = await cluster.CreateAsync();
+        await cluster.JoinAsync(network);
+        await cluster.Replicas.AgreeAsync();
+        await using var page = await browser.OpenAsync(cluster.PageOf("a"));
+        await page.Page.RouteAsync("**/summary*", _ => { });
+        await page.OpenNetworkAsync(network);
+        await Expect(page.Rows).ToHaveCountAsync(2);
+        await page["#panel input"].FillAsync($"{owner.Id}");
+        await Expect(page.Rows).ToHaveCountAsync(1);
+    }
+
+    [BrowserFact]
+    public async Task One_slow_load_does_not_lengthen_the_pause()
+    {
+        var (network, _) = await cluster.CreateAsync();
+        await using var page = await browser.OpenAsync(UrlOf(network, "members"));
+        await Expect(page.Rows).ToHaveCountAsync(1);
+
+        // On this clock, a load takes no time, except that the one which shows a third member takes a minute.
+        await page.Page.EvaluateAsync("""
+            () => {
+                const setTimer = setTimeout;
+                window.pauses = [];
+                window.setTimeout = (run, ms) => (pauses.push(ms), setTimer(run, ms));
+                performance.now = () => document.querySelectorAll('#panel tbody tr').length < 3 ? 0 : 60000;
+            }
+            """);
+        for (var members = 2; members <= 4; members++)
+        {
+            await cluster.JoinAsync(network);
+            await Expect(page.Rows).ToHaveCountAsync(members);
+        }
+
+        Assert.DoesNotContain(30_000, await page.Page.EvaluateAsync<double[]>("pauses"));
     }
 
     private Uri UrlOf(NetworkId network, string view) => new($"{cluster.PageOf("a")}#/networks/{network.Value}/{view}");

@@ -22,7 +22,7 @@ public sealed class NetworkViewTests(Fleet fleet, PageBrowser browser) : IClassF
         await Expect(page.Page).ToHaveURLAsync($"{fleet.UrlOf("members?tag=laptop&status=suspended&search=BEN")}");
 
         await page.Page.ReloadAsync();
-        await Expect(page.Column("name").Locator("a")).ToHaveTextAsync(["ben-brandt"]);
+        await Expect(page.Column("name").Locator("a")).ToHaveTextAsync([$"ben-brandt #{fleet.Nodes["ben-brandt"]}"]);
         await page.Column("name").Locator("a").ClickAsync();
         await Expect(page["#panel .empty"]).ToHaveTextAsync("This member is suspended, so it has no peers.");
         await page.Page.GoBackAsync();
@@ -39,19 +39,22 @@ public sealed class NetworkViewTests(Fleet fleet, PageBrowser browser) : IClassF
         var node = (await fleet.Cluster.Client.GetNodeAsync(fleet.Nodes["web-020"])).Require();
         (string Query, string Result, string First)[] cases =
         [
-            ("search=1002", "1 member", "dns-002"),
+            ("search=100.64.0.2", "1 member", "dns-002"),
             ($"search=%23{fleet.Nodes["web-010"].Value}", "1 member", "web-010"),
             ($"search={Uri.EscapeDataString($"{node.PublicKey}")}", "1 member", "web-020"),
             ("search=eu-w", "68 members", "access-portal"),
             ("status=expiring", "11 members", "acme-audit"),
             ("status=ephemeral", "1 member", "agent-arm64"),
             ("status=untagged", "1 member", "admin-console"),
-            ("status=active&sort=numbers", "306 members", "dns-001"),
+            ("search=ito@corp", "13 members", "amara-ito"),
+            ("status=active&sort=address", "306 members", "dns-001"),
+            ("sort=external", "311 members", "amara-adler"),
+            ("sort=seen", "311 members", "admin-console"),
             ("sort=role", "311 members", "admin-console"),
             ("sort=expiry", "311 members", "acme-audit"),
             ("sort=status", "311 members", "amara-brandt"),
             ("offset=999999999", "311 members", "web-042"),
-            ("offset=-x&sort=nonsense", "311 members", "access-portal"),
+            ("offset=-x&sort=nonsense&unseenFor=-1", "311 members", "access-portal"),
         ];
         await using var page = await browser.OpenAsync(fleet.UrlOf("members"));
         foreach (var (query, result, first) in cases)
@@ -61,9 +64,10 @@ public sealed class NetworkViewTests(Fleet fleet, PageBrowser browser) : IClassF
             await Expect(page[".result"]).ToHaveTextAsync(result);
         }
 
+        await page.KeepScreenshotAsync("network-1100-members.png");
         await page.Button("Name").ClickAsync();
         await page["th[aria-sort=ascending] button"].ClickAsync();
-        await Expect(page.Rows.First.Locator("td")).ToContainTextAsync(["web-052", "Member", "eu-west", "ip 1077", "Never", "Active"]);
+        await Expect(page.Rows.First.Locator("td")).ToContainTextAsync(["web-052", "100.64.0.77", "Member", "eu-west", "Never", "Active"]);
         Assert.Empty(page.Faults);
     }
 
@@ -124,6 +128,23 @@ public sealed class NetworkViewTests(Fleet fleet, PageBrowser browser) : IClassF
         }
     }
 
+    [Fact]
+    public async Task Pages_from_the_name_index_equal_those_of_a_scan()
+    {
+        await fleet.Cluster.Replicas.AgreeAsync();
+        using var http = new HttpClient { BaseAddress = fleet.Cluster.PageOf("a") };
+        foreach (var network in new[] { fleet.Network, NetworkId.Backbone })
+        {
+            foreach (var page in new[] { "offset=0", "offset=250", "offset=300", "offset=9999", "offset=0&anchor=0:1:web-001&anchorIndex=5" })
+            {
+                // An unknown column sorts by name, but through a scan.
+                var address = $"api/networks/{network.Value}/member-table?{page}";
+                var scanned = await http.GetStringAsync(new Uri($"{address}&sort=unknown", UriKind.Relative));
+                Assert.Equal(scanned, await http.GetStringAsync(new Uri(address, UriKind.Relative)));
+            }
+        }
+    }
+
     [BrowserFact]
     public async Task Lists_keys_requests_and_removals()
     {
@@ -134,15 +155,15 @@ public sealed class NetworkViewTests(Fleet fleet, PageBrowser browser) : IClassF
         await page.OpenTabAsync("removals");
         await Expect(page.Column("date").Locator("time")).ToHaveCountAsync(71);
         await Expect(page.Rows.First.Locator("td")).ToContainTextAsync(["runner-071", "Kicked", "CI runners"]);
-        await Expect(page.Rows.Last.Locator("td")).ToContainTextAsync([$"Node #{fleet.Nodes["runner-001"].Value}", "Deregistered"]);
+        await Expect(page.Rows.Last.Locator("td")).ToContainTextAsync([$"runner-001 #{fleet.Nodes["runner-001"].Value}", "Deregistered"]);
         await page["#panel input"].FillAsync("runner-002");
         await Expect(page.Rows).ToHaveCountAsync(1);
         await page.Column("name").Locator("a").ClickAsync();
         await Expect(page["#node-list td"]).ToContainTextAsync(["production", "kicked"]);
 
         await page.OpenNetworkAsync(NetworkId.Backbone);
-        await page["#panel input"].FillAsync("runner-002");
-        await Expect(page.Column("name").Locator("a")).ToHaveTextAsync(["runner-002"]);
+        await page["#panel input"].FillAsync("runner-072");
+        await Expect(page.Column("name")).ToHaveTextAsync([$"runner-072 #{fleet.Nodes["runner-072"]}"]);
         Assert.Empty(page.Faults);
     }
 

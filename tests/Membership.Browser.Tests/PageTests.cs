@@ -94,8 +94,8 @@ public sealed class PageTests(RunningCluster cluster, PageBrowser browser) : ICl
         await Expect(page["#event-list > li"]).ToContainTextAsync(["node.suspension_set", "member.suspension_set", "pairs [*:hub, laptop:server]"]);
         await page["input[name=wanted]"].FillAsync($"{node.Id}");
         await page["#node-search button"].ClickAsync();
-        await Expect(page["#node-list"]).ToContainTextAsync("The node is suspended in all networks.");
-        await Expect(page["#node-list tbody tr"]).ToContainTextAsync(["member, suspended"]);
+        await Expect(page["#node-list"]).ToContainTextAsync("Suspendedin all networks");
+        await Expect(page["#node-list tbody .pill"]).ToHaveTextAsync(["Suspended"]);
         (await cluster.Client.KickMemberAsync(network, member.Id)).Require();
         await page.OpenNetworkAsync(network);
         await page.OpenTabAsync("removals");
@@ -137,14 +137,15 @@ public sealed class PageTests(RunningCluster cluster, PageBrowser browser) : ICl
         (await cluster.Client.SetExternalIdAsync(node.Id, Markup)).Require();
         (await cluster.Client.InviteToNetworkAsync(closed, inviter.Id, node.Id)).Require();
         await using var page = await browser.OpenAsync(cluster.PageOf("a"));
-        await Expect(page["#event-list"]).ToContainTextAsync($"target_node_id {node.Id.Value} ({Markup})");
+        await Expect(page["#event-list"]).ToContainTextAsync($"target_node_id {node.Id.Value} (external id {Markup})");
         await Expect(page["#event-list"]).ToContainTextAsync($"network_id {network.Value} ({name})");
         foreach (var wanted in new[] { $"{node.Id.Value}", Markup.ToUpperInvariant(), $" {(await cluster.Client.GetNodeAsync(node.Id)).Require().PublicKey}" })
         {
             await page.FindNodeAsync("nobody");
             await Expect(page["#node-result"]).ToContainTextAsync("No node has this id");
             await page.FindNodeAsync(wanted);
-            await Expect(page["#node-list h3"]).ToHaveTextAsync($"{Markup} #{node.Id.Value}");
+            await Expect(page["#node-list h3"]).ToHaveTextAsync($"Node #{node.Id.Value}");
+            await Expect(page["#node-list dd"]).ToContainTextAsync([Markup]);
             await Expect(page["#node-list tbody tr"]).ToContainTextAsync([$"{name} #{network.Value}member", $"#{closed.Value}#{inviter.Id.Value}29 d"]);
         }
 

@@ -144,10 +144,10 @@ public sealed class RecordTests(RunningCluster cluster, PageBrowser browser) : I
         await AssertFoundAsync($"#{linked.Value}", "linked");
         Assert.Empty(page.Faults);
 
-        async Task AssertFoundAsync(string search, string name)
+        async Task AssertFoundAsync(string search, string externalId)
         {
             await Expect(page["input[name=wanted]"]).ToHaveValueAsync(search);
-            await Expect(page["#node-list h3"]).ToContainTextAsync(name);
+            await Expect(page["#node-list dd"]).ToContainTextAsync([externalId]);
         }
     }
 

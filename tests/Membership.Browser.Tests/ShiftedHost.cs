@@ -3,6 +3,7 @@ using Membership.Client;
 using Membership.EndToEnd.Infrastructure;
 using Membership.Registry;
 using Membership.Replication;
+using Membership.Web;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
@@ -23,6 +24,11 @@ internal sealed class ShiftedHost : IAsyncDisposable
 
     public Uri Address { get; } = new($"http://127.0.0.1:{LoopbackPorts.Take(1)[0].Port}/");
 
+    /// <summary>The options of the machine routes; null for no such routes.</summary>
+    public MachineRouteOptions? Machines { get; set; }
+
+    public TimeProvider Time => _clock;
+
     public IMembership Client => _web!.Services.GetRequiredService<IMembership>();
 
     public void Advance(TimeSpan time) => _clock.Advance(time);
@@ -41,7 +47,9 @@ internal sealed class ShiftedHost : IAsyncDisposable
             options.Replicas.Add(new("a", _ports.Raft, _ports.Peer));
         });
         builder.Services.Configure<RegistryOptions>(options => options.AdminTokens.Add(Token));
+        if (Machines is not null) builder.Services.AddAuthorization().AddAuthentication().AddNodeSignatures(options => options.Hosts.Add(Address.Authority));
         _web = builder.Build();
+        if (Machines is not null) _web.MapMembershipMachines(Machines);
         _web.MapMembershipPage("/");
         await _web.StartAsync();
     }

@@ -30,7 +30,8 @@ public sealed class PageServingTests(RunningCluster cluster) : IDisposable
         Assert.Contains("frame-ancestors 'none'", policy, StringComparison.Ordinal);
         Assert.True(answer.Headers.CacheControl!.NoStore);
         string[] networkView = ["network.css", "views.js", "routes.js", "network.js", "tables.js", "members.js", "rules.js", "joins.js"];
-        foreach (var name in networkView.Concat(["", "page.css", "page.js", "rows.js", "cluster.js", "networks.js", "records.js"]))
+        string[] overview = ["", "page.css", "page.js", "rows.js", "cluster.js", "networks.js", "records.js", "nodes.js", "machines.js", "addresses.js"];
+        foreach (var name in networkView.Concat(overview))
         {
             var text = await _http.GetStringAsync(new Uri(cluster.PageOf("a"), name));
             Assert.DoesNotMatch("https?://", text);
