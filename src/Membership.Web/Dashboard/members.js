@@ -91,10 +91,11 @@ export function membersPanel(route) {
     show(summary, query, { table: page, subject, conflicts, ...found }) {
       const tagOptions = (summary?.tags ?? []).filter(({ tag }) => tag !== "*").map(({ tag, members }) => [tag, counted(tag, members)]);
       const statusOptions = Object.entries(summary?.statuses ?? {}).map(([status, members]) => [status, counted(capitalized(statusName(status)), members)]);
-      const periods = new Set([...unseenPeriods.map(String), numberIn(query.unseenFor)].filter(Boolean));
+      const unseenFor = numberIn(query.unseenFor) ?? "";
+      const periods = new Set([...unseenPeriods.map(String), unseenFor].filter(Boolean));
       showOptions(tags, [["", "All tags"], ...tagOptions], query.tag);
       showOptions(statuses, [["", "Any status"], ...statusOptions], query.status);
-      showOptions(unseen, [["", "Last seen: any"], ...[...periods].map(period => [period, `Not seen for ${seconds(period)}`])], query.unseenFor);
+      showOptions(unseen, [["", "Last seen: any"], ...[...periods].map(period => [period, `Not seen for ${seconds(period)}`])], unseenFor);
       table.showColumn("address", found.hasAddresses);
       table.showColumn("numbers", found.hasNumbers);
       filters.show(plural(page.total, route.member ? "peer" : "member"));
