@@ -25,8 +25,8 @@ internal sealed class MachineBackground(IServiceProvider services, Lazy<Membersh
             while (!stop.IsCancellationRequested)
             {
                 await TryWorkAsync(stop);
-                using var idle = CancellationTokenSource.CreateLinkedTokenSource(stop);
-                idle.CancelAfter(IdleMax);
+                using var timeout = new CancellationTokenSource(IdleMax, TimeProvider.System);
+                using var idle = CancellationTokenSource.CreateLinkedTokenSource(stop, timeout.Token);
                 await ((Task)_wakes.Reader.ReadAsync(idle.Token).AsTask()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
@@ -53,7 +53,7 @@ internal sealed class MachineBackground(IServiceProvider services, Lazy<Membersh
             if (!_hasVersion) return;
             await settings.UpdateAsync(stop);
             if (steps?.FindDue() is null or []) return;
-            if (replica.Value.Status.Role != ReplicaRole.Leader) await Task.Delay(FollowerPause, stop);
+            if (replica.Value.Status.Role != ReplicaRole.Leader) await Task.Delay(FollowerPause, TimeProvider.System, stop);
             await steps.RunDueAsync(services, stop);
         }
         catch (Exception e) when (e is ReplicaUnavailableException or OperationCanceledException or ObjectDisposedException)
