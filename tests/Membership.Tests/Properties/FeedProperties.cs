@@ -42,12 +42,13 @@ public sealed class FeedProperties(ITestOutputHelper output) : HistoryProperties
                 var view = new Viewer(step.After, Actor.ForNode(node)).At(PeerProperties.ClockOf(step)).ViewPeers(selection).Answer;
                 if (view is null || view.SelectsQuietValue()) continue;
                 if (!shared.TryGetValue(PeerSight.Of(view), out var work)) shared[PeerSight.Of(view)] = work = new();
-                if (!agents.TryGetValue(node, out var own)) agents[node] = own = [new(), new(), new(), new()];
+                if (!agents.TryGetValue(node, out var own)) agents[node] = own = [new(), new(), new(), new(), new() { IsFormer = true }];
 
-                // The first never reconnects, and the second only reads now and then. The others reconnect, and the last also forgets an unfinished list.
+                // The first never reconnects, and the second only reads now and then. The others reconnect, and the last two also forget an unfinished list.
                 var turn = number + (int)node.Value;
                 if (turn % 3 == 0) own[2].Reconnect();
                 if (turn % 4 == 0) own[3].Restart();
+                if (turn % 6 == 0) own[4].Restart();
                 foreach (var agent in own.Where(agent => agent != own[1] || turn % 5 == 0)) agent.Read(view, events, work);
                 if (turn % 7 != 0) continue;
                 foreach (var agent in own) agent.Drain(view, events, work);
@@ -72,6 +73,9 @@ public sealed class FeedProperties(ITestOutputHelper output) : HistoryProperties
         private PeerCursor? _latest;
         private PeerCursor? _saved;
         private bool _hasReconnected;
+
+        /// <summary>True to follow the protocol of 2.0.0, in which a page of a new list leaves the old one as it is.</summary>
+        public bool IsFormer { get; init; }
 
         public int Lists { get; private set; }
 
@@ -111,6 +115,7 @@ public sealed class FeedProperties(ITestOutputHelper output) : HistoryProperties
             if (!_hasReconnected) Assert.Subset(_everVisible, page.Removed.ToHashSet());
 
             Apply(page);
+            if (IsFormer && page.IsPartial) return;
             Assert.Subset(expected.Keys.ToHashSet(), _used.Keys.ToHashSet());
             if (page is { IsPartial: false, IsCatchingUp: false }) Assert.Equal(expected.Keys.Order(), _used.Keys.Order());
 
@@ -127,11 +132,12 @@ public sealed class FeedProperties(ITestOutputHelper output) : HistoryProperties
         {
             (_position, _latest) = (page.Cursor, page.SentCursor);
             if (page.IsReset) (_unfinished, Lists) = ([], Lists + 1);
-            if (page.Kept is { } kept) (_used, _saved) = (_used.Where(peer => kept.Contains(peer.Key)).ToDictionary(), page.Cursor.ForNewList());
+            if (!IsFormer && page.Kept is { } kept)
+                (_used, _saved) = (_used.Where(peer => kept.Contains(peer.Key)).ToDictionary(), page.Cursor.ForNewList());
             foreach (var peer in page.Peers) (_unfinished ?? _used)[peer.Node] = peer;
             foreach (var node in page.Removed)
             {
-                _used.Remove(node);
+                if (!IsFormer || _unfinished is null) _used.Remove(node);
                 _unfinished?.Remove(node);
             }
 

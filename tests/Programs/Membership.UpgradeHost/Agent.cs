@@ -7,7 +7,7 @@ using Membership.Protocol.Signing;
 
 namespace Membership.UpgradeHost;
 
-/// <summary>One machine, whose key follows from its name. It keeps publishing <c>ROUND/COUNT</c>, and prints a JSON line when its view changes.</summary>
+/// <summary>One machine, with a folder or a key from its name. It keeps publishing <c>ROUND/COUNT</c>, and prints a JSON line when its view changes.</summary>
 internal sealed class Agent : IAsyncDisposable
 {
     private static readonly TimeSpan PublicationInterval = TimeSpan.FromSeconds(2);
@@ -30,8 +30,10 @@ internal sealed class Agent : IAsyncDisposable
         _key = NodeKey.FromSeed(SHA256.HashData(Encoding.UTF8.GetBytes(name)));
         var saved = File.Exists(_stateFile) ? MachineState.FromJson(File.ReadAllText(_stateFile)) : null;
         if (name[^1] is '3' or '7') hosts = [.. hosts.Select(host => new Uri(host, MachineHost.CustomRoutes))];
-        lock (_gate)
-            _client = new(_key, new() { Hosts = hosts, JoinKey = joinKey, SavedState = saved, RenewalIntervalMax = RenewalInterval, IdOfPeer = ReadId });
+        var options = new MachineClientOptions { Hosts = hosts, JoinKey = joinKey, RenewalIntervalMax = RenewalInterval, IdOfPeer = ReadId };
+        var hasFolder = name[^1] % 2 == 0;
+        if (!hasFolder) options.SavedState = saved;
+        lock (_gate) _client = hasFolder ? new(Path.Combine(folder, name), options) : new(_key, options);
         _reporting = ReportChangesAsync();
     }
 
