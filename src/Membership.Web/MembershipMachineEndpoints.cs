@@ -15,8 +15,8 @@ namespace Microsoft.AspNetCore.Builder;
 public static class MembershipMachineEndpoints
 {
     /// <summary>
-    /// Serves a machine's whole life: enrolment with an address and a name, lease renewal, the peer stream, its own values, logout and key rotation. The host needs
-    /// a replica and <c>AddNodeSignatures</c>.
+    /// Serves a machine's whole life: enrolment with an address and a name, lease renewal, the peer stream, its own values, logout and key rotation. The host
+    /// needs a replica and <c>AddNodeSignatures</c>.
     /// </summary>
     /// <remarks>
     /// The join key is the only credential of an enrolment, even under a fallback policy, and the node's signature that of all other routes. A peer has every

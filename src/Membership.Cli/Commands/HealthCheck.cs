@@ -83,7 +83,8 @@ internal sealed record HealthCheck(string Name, string Subject, string? Problem)
 
         var full = $"every address of {range} is used, so new machines share one or get none: choose a larger range with 'membership address-range set'";
         yield return new("addresses_free", Cluster, info.Used < info.Capacity ? null : full) { IsAdvice = true };
-        yield return new("addresses_unique", Cluster, info.Conflicts is [var first, ..] ? AddressRangeCommands.Describe(first, info) : null) { IsAdvice = true };
+        var conflict = info.Conflicts is [var first, ..] ? AddressRangeCommands.Describe(first, info) : null;
+        yield return new("addresses_unique", Cluster, conflict) { IsAdvice = true };
     }
 
     /// <summary>Checks what the cluster reports about its replicas: their roles, health, secrets, tokens, certificates and digests.</summary>

@@ -15,7 +15,8 @@ internal static class KeyFile
     {
         var content = InputFile.ReadBytes(file);
         var seed = KeyFiles.IsSeed(content) ? content : KeyFiles.FindSeed(InputFile.Decode(file, content));
-        return NodeKey.FromSeed(seed ?? throw ToolException.WrongArgument($"{file} has no Ed25519 private key in PEM, create one with 'membership node keygen FILE'"));
+        if (seed is null) throw ToolException.WrongArgument($"{file} has no Ed25519 private key in PEM, create one with 'membership node keygen FILE'");
+        return NodeKey.FromSeed(seed);
     }
 
     /// <summary>Creates a key and writes it to a new file that only its owner can read.</summary>

@@ -103,7 +103,9 @@ internal static class FailureTable
         /// <summary>True when only an admin or a new join key can end the rejection.</summary>
         public bool IsFinal => failure.Means(Meaning.Denied) && !failure.Means(Meaning.Waiting);
 
-        /// <summary>True when a published value, or both the enrolment and the stream, were rejected for good, so that the next attempt can wait for minutes.</summary>
+        /// <summary>
+        /// True when a published value, or both the enrolment and the stream, were rejected for good, so that the next attempt can wait for minutes.
+        /// </summary>
         public bool WaitsForAdmin
         {
             get => failure.Data[WaitsKey] is true;

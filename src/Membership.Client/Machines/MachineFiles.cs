@@ -122,7 +122,8 @@ internal sealed class MachineFiles
     }
 
     // EWOULDBLOCK on Linux and on macOS, and a sharing violation on Windows.
-    private static bool IsLocked(IOException e) => e.HResult == (OperatingSystem.IsLinux() ? 11 : OperatingSystem.IsWindows() ? unchecked((int)0x80070020) : 35);
+    private static bool IsLocked(IOException e) =>
+        e.HResult == (OperatingSystem.IsLinux() ? 11 : OperatingSystem.IsWindows() ? unchecked((int)0x80070020) : 35);
 
     // A rename could replace the file that a concurrent agent has just created and locked.
     private void CreateEmpty(string name)

@@ -8,7 +8,10 @@ internal static class MachineRemedies
     /// <param name="rejection">The host's rejection.</param>
     /// <param name="node">The node that it names; null for none.</param>
     /// <param name="isEnrolment">True for the response to an enrolment.</param>
-    public static MembershipRequestException Explain(Rejection rejection, NodeId? node, bool isEnrolment) => new(rejection, requestId: null, rejection.Code switch
+    public static MembershipRequestException Explain(Rejection rejection, NodeId? node, bool isEnrolment) =>
+        new(rejection, requestId: null, RemedyOf(rejection.Code, node, isEnrolment));
+
+    private static string? RemedyOf(Code? code, NodeId? node, bool isEnrolment) => code switch
     {
         Code.UnknownSigner when node is not null =>
             $"{Restored} Put the newer node.key back. Or have an admin deregister node {node}, delete node.key, and enrol with a join key.",
@@ -16,5 +19,5 @@ internal static class MachineRemedies
         Code.WrongCluster =>
             "If this machine should move to that registry, stop it, delete node.state or omit SavedState, and start it with a join key of that registry.",
         _ => null,
-    });
+    };
 }

@@ -22,7 +22,8 @@ internal sealed class PeerPages(MachineState start, Func<JsonElement, NodeId> id
     {
         var state = old with { Peers = old.Peers.RemoveRange(IdsIn(page.GetProperty(Field.Removed.Name))), IsCurrent = false };
         if (!page.TryGetProperty(MachineFields.Kept, out var kept)) return state;
-        return state with { Peers = state.Peers.RemoveRange(state.Peers.Keys.Except(IdsIn(kept))), Cursor = page.GetProperty(MachineFields.KeptCursor).GetString() };
+        var peers = state.Peers.RemoveRange(state.Peers.Keys.Except(IdsIn(kept)));
+        return state with { Peers = peers, Cursor = page.GetProperty(MachineFields.KeptCursor).GetString() };
     }
 
     /// <summary>Adds a page, and returns true when the list is complete.</summary>

@@ -104,7 +104,7 @@ internal static partial class RegistryLog
     public static partial void PlaintextRejected(this ILogger logger, IPAddress address);
 
     /// <summary>Every address of the range is in use, so a machine got one that is free only in its own networks.</summary>
-    [OperatorAction("[Choose a larger range](machines.md#changing-the-range) before a machine joins both networks, because it would get only one of the peers.")]
+    [OperatorAction("[Choose a larger range](machines.md#changing-the-range) before a machine joins both networks, because it would get only one peer.")]
     [LoggerMessage(318, LogLevel.Warning, "The range {Range} is full, so node {Node} in network {Network} shares {Address} with a machine of another network.")]
     public static partial void AddressShared(this ILogger logger, string address, NodeId node, NetworkId network, IPNetwork range);
 

@@ -57,7 +57,9 @@ internal sealed class OwnStatus(CommonParts common, IRoleParts role)
         var accepted = common.IsStateSound ? credentials?.Describe(new(files.Store)) : null;
         var first = context.Certificates.First;
         var (ofCertificates, ofTokens) = (context.Certificates.Problem, credentials?.FileProblem);
-        var machines = common.IsStateSound && context.MachineHost is { HasRoutes: true } host ? files.Store.Read(host, static (now, of) => of.Describe(now)) : null;
+        var machines = common.IsStateSound && context.MachineHost is { HasRoutes: true } host
+            ? files.Store.Read(host, static (now, of) => of.Describe(now))
+            : null;
         var isLeader = raft.Cluster.IsLeading;
         return new()
         {

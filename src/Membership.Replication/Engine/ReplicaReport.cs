@@ -213,7 +213,9 @@ internal sealed class ClusterReport(ReplicaDirectory directory, PeerSet peers, F
             ExpiryHold = answered.ExpiryHoldMs > 0 ? TimeSpan.FromMilliseconds(answered.ExpiryHoldMs) : null,
             BrokenInvariants = answered.BrokenInvariants,
             FileProblem = answered.FileProblem,
-            Machines = answered is { AddressRange: { } range, AddressValue: { } name } ? new(range, name, answered.HasEnrolmentSteps, answered.AddressAdvice) : null,
+            Machines = answered is { AddressRange: { } range, AddressValue: { } name }
+                ? new(range, name, answered.HasEnrolmentSteps, answered.AddressAdvice)
+                : null,
             CertificateUntil = answered.CertificateUntil is { } until ? DateTimeOffset.FromUnixTimeMilliseconds(until) : null,
             Renewal = answered.Renewal,
         };

@@ -126,7 +126,9 @@ internal sealed class NodeSignatureHandler(
     }
 
     private static NodeId? FindNodeOfFormerKey(MembershipState state, PublicKey key) =>
-        state.Tables.KeyHolders.TryGetValue(key, out var holder) && state.Tables.TryGetNode(holder.Node, out var node) && node.PublicKey != key ? holder.Node : null;
+        state.Tables.KeyHolders.TryGetValue(key, out var holder) && state.Tables.TryGetNode(holder.Node, out var node) && node.PublicKey != key
+            ? holder.Node
+            : null;
 
     private static QueryResult<Signer> FindSigner(MembershipState state, (PublicKey Key, long Now) of)
     {

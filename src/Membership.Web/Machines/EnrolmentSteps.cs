@@ -22,7 +22,9 @@ internal sealed class EnrolmentSteps(Action<Transaction, NodeId, NetworkId> addS
     // Only the background task uses it.
     private Dictionary<NodeNetworkKey, long> _failedAt = [];
 
-    /// <summary>Enrols a machine. If that creates an active membership, the steps are part of the same transaction, so a rejected one creates nothing.</summary>
+    /// <summary>
+    /// Enrols a machine. If that creates an active membership, the steps are part of the same transaction, so a rejected one creates nothing.
+    /// </summary>
     public async Task<EnrolledNode> EnrolAsync(EnrolmentContext machine)
     {
         var (key, isKnown) = replica.Value.Read(machine, FindKeyOfNewMember);

@@ -76,7 +76,8 @@ internal sealed class HostOptions
         if (state.Tables.Machines.Settings is { IsChosen: true } stored)
         {
             var served = TextOf(stored.Range, stored.ValueName);
-            return served == configured ? null : $"its address range is set to {configured}, but it serves the stored {served}: change the option, or run {Command}";
+            if (served == configured) return null;
+            return $"its address range is set to {configured}, but it serves the stored {served}: change the option, or run {Command}";
         }
 
         var own = TextOf(OwnPlan?.Range, _valueName);

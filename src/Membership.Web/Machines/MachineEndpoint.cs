@@ -142,9 +142,11 @@ internal sealed class MachineEndpoint
     // A write in this process is charged to the machine, but only the gate checks its budget. A logout and a rotation must work even in debt.
     private async Task<Code?> PayAndChangeAsync(HttpContext context, Func<Transaction, Task> addStep)
     {
-        var gate = context.RequestServices.GetRequiredService<RegistryHandlers>().Gate;
-        using var permit = await gate.EnterAsync(context.User.GetActor(), signed: null, RequestOrigin.SourceOf(context), new() { Works = true }, context.RequestAborted);
-        return await ChangeAsync(context, permit.Refusal is { } refusal ? _ => throw new MembershipRequestException(Rejection.From(refusal), requestId: null) : addStep);
+        var (gate, source) = (context.RequestServices.GetRequiredService<RegistryHandlers>().Gate, RequestOrigin.SourceOf(context));
+        using var permit = await gate.EnterAsync(context.User.GetActor(), signed: null, source, new() { Works = true }, context.RequestAborted);
+        if (permit.Refusal is not { } refusal) return await ChangeAsync(context, addStep);
+        await Problem.Of(new(Rejection.From(refusal), requestId: null)).ExecuteAsync(context);
+        return refusal.Code;
     }
 
     // Returns the code of a rejection.

@@ -42,7 +42,9 @@ public sealed class MachineRouteOptions
         }
     }
 
-    /// <summary>The name of the member value with a machine's offset in the range. It is stored with the first range. Defaults to <c>address.number</c>.</summary>
+    /// <summary>
+    /// The name of the member value with a machine's offset in the range. It is stored with the first range. Defaults to <c>address.number</c>.
+    /// </summary>
     public string AddressValue { get; set; } = AddressPlan.DefaultValueName;
 
     /// <summary>Adds steps that take effect once for each membership that a join key creates, after any approval; null for none.</summary>

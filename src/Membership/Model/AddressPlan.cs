@@ -33,7 +33,7 @@ internal sealed record AddressPlan(IPNetwork Range, string ValueName)
         var bytes = range.BaseAddress.GetAddressBytes();
         var address = bytes.Length == IPv4Bytes
             ? string.Join('.', bytes)
-            : string.Join(':', bytes.Chunk(2).Select(static group => BinaryPrimitives.ReadUInt16BigEndian(group).ToString("x", NumberFormatInfo.InvariantInfo)));
+            : string.Join(':', bytes.Chunk(2).Select(static pair => BinaryPrimitives.ReadUInt16BigEndian(pair).ToString("x", NumberFormatInfo.InvariantInfo)));
         return $"{address}/{range.PrefixLength}";
     }
 

@@ -6,7 +6,9 @@ using Membership.State;
 
 namespace Membership;
 
-/// <summary><c>set_address_range</c>: sets the range of the machines' IP addresses. Each member keeps its offset if that fits, and otherwise gets another.</summary>
+/// <summary>
+/// <c>set_address_range</c>: sets the range of the machines' IP addresses. Each member keeps its offset if that fits, and otherwise gets another.
+/// </summary>
 /// <param name="Range">The range; null for no addresses.</param>
 /// <param name="ValueName">The member value that holds the offsets; null for the present one.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]

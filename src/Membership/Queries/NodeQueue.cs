@@ -1,6 +1,8 @@
 namespace Membership.Queries;
 
-/// <summary>A set of nodes that returns them in a cycle of ascending ids, so that a node that is added again and again starves no other. Not thread-safe.</summary>
+/// <summary>
+/// A set of nodes that returns them in a cycle of ascending ids, so that a node that is added again and again starves no other. Not thread-safe.
+/// </summary>
 internal sealed class NodeQueue
 {
     private readonly List<NodeId> _nodes = [];

@@ -51,7 +51,9 @@ internal sealed class PeerFeed(PeerSample? sample, int pageBytes, int lossBytes 
         return page with { Seen = PeerStream.FindSeen(view, shared), Settled = _settled, IsCatchingUp = isCatchingUp };
     }
 
-    /// <summary>Finishes a page. Returns null if the consumer's list was rendered differently, and the caller must then ask again with the same cursor.</summary>
+    /// <summary>
+    /// Finishes a page. Returns null if the consumer's list was rendered differently, and the caller must then ask again with the same cursor.
+    /// </summary>
     /// <remarks>It runs the host's code, so call it outside the read of the state.</remarks>
     public PeerPage? Confirm(PeerPage page, PeerCursor? cursor)
     {

@@ -45,8 +45,10 @@ internal sealed class PeerSample(string version, Func<SharedPeer, byte[]> render
         var isVouchedFor = Array.TrueForAll(parts, peers => peers.Count < PeersOfPart);
         for (var part = 0; part < Parts; part++)
         {
-            if ((touched & BitsOf(part)) != 0) sent.AddRange(parts[part].Select(static item => new Suspect(item.Peer.Node, IsOfNetwork: true) { IsKnown = true }));
-            else if (parts[part].Count == PeersOfPart) isVouchedFor = true;
+            if ((touched & BitsOf(part)) != 0)
+                sent.AddRange(parts[part].Select(static item => new Suspect(item.Peer.Node, IsOfNetwork: true) { IsKnown = true }));
+            else if (parts[part].Count == PeersOfPart)
+                isVouchedFor = true;
         }
 
         _comparedBits = ~touched;

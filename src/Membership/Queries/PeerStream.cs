@@ -80,7 +80,9 @@ internal static class PeerStream
             Origin = PeerCursor.OriginOf(view.State),
         };
 
-    /// <summary>Returns true when the events since a consumer's cursor tell all changes. A made-up cursor must not reveal who left before the node joined.</summary>
+    /// <summary>
+    /// Returns true when the events since a consumer's cursor tell all changes. A made-up cursor must not reveal who left before the node joined.
+    /// </summary>
     public static bool CanResume(PeerView view, PeerCursor last, PeerCursor next) => last.Basis == next.Basis && last.NextRevision <= next.NextRevision
         && view.Networks.All(network => view.OwnMember(network).JoinRevision < last.NextRevision);
 
@@ -103,7 +105,9 @@ internal static class PeerStream
         return default;
     }
 
-    /// <summary>Returns a page's <see cref="PeerPage.Seen"/>. A new address for a colliding peer must wake the stream, although that peer is not listed.</summary>
+    /// <summary>
+    /// Returns a page's <see cref="PeerPage.Seen"/>. A new address for a colliding peer must wake the stream, although that peer is not listed.
+    /// </summary>
     public static SeenNode[]? FindSeen(PeerView view, SharedPeers shared) =>
         !view.Sights.IsEmpty && !view.Sights.Any(static sight => sight.IsAll) && view.Colliding.IsEmpty ? shared.CopyMembers(view) : null;
 

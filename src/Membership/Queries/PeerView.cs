@@ -124,7 +124,8 @@ internal sealed class PeerView(MembershipState state, PeerSelection selection)
     private static int BytesOf(SharedNetwork shared) => RecordBytes + shared.Tags.Sum(tag => tag.Length) + (shared.Name?.Length ?? 0);
 
     private bool Collides(NetworkId network, NodeId member) =>
-        !Colliding.IsEmpty && Addresses.NumberOf(state.Tables, Plan!, network, member) is { } number && Colliding.BinarySearch(new(number, member, network)) >= 0;
+        !Colliding.IsEmpty && Addresses.NumberOf(state.Tables, Plan!, network, member) is { } number
+        && Colliding.BinarySearch(new(number, member, network)) >= 0;
 
     private SharedNetwork Describe(NetworkId network, NodeId id, in Member member)
     {

@@ -181,7 +181,11 @@ public sealed partial class Viewer
             var answer = new MemberAnswer(new(NetworkId.Backbone, id), Role.None, [], node.TaskExec, node.RegisteredAt) { ExpiresAt = end };
             if (_state.Tables.IsSuspended(id)) answer = answer with { IsSuspended = true, IsNodeSuspended = true };
             if (selection is not null)
-                answer = answer with { PublicKey = node.PublicKey, ExternalId = node.ExternalId, RenewedAt = _state.RenewedAt(id), LastSeen = _state.LastSeen(id) };
+            {
+                answer = answer with { PublicKey = node.PublicKey, ExternalId = node.ExternalId };
+                answer = answer with { RenewedAt = _state.RenewedAt(id), LastSeen = _state.LastSeen(id) };
+            }
+
             if (!page.TryAdd(answer, new(id))) break;
         }
 

@@ -6,7 +6,9 @@ using Xunit;
 
 namespace Membership.Cluster.Tests.Processes;
 
-/// <summary>A network's machines, in a process of <c>Membership.UpgradeHost</c>. Each view that they report is checked for a lost node, address or peer.</summary>
+/// <summary>
+/// A network's machines, in a process of <c>Membership.UpgradeHost</c>. Each view that they report is checked for a lost node, address or peer.
+/// </summary>
 internal sealed class AgentFleet(ProcessCluster cluster, string[] hosts, IMembership admin, NetworkId network, NodeId owner) : IAsyncDisposable
 {
     private readonly Dictionary<string, string> _joinKeys = [];

@@ -66,7 +66,7 @@ public sealed class AddressTests
         await world.EnrolAsync(1, red);
         await world.EnrolAsync(2, blue);
         Assert.NotNull(world[2].Current.Networks[0].Address);
-        Assert.Contains("Warning", world.Log.Text.Split('\n').Single(line => line.Contains("another network", StringComparison.Ordinal)), StringComparison.Ordinal);
+        Assert.Contains("Warning: The range 10.1.0.0/30 is full", world.Log.Text, StringComparison.Ordinal);
 
         world.MachineTime = new RealDate(timers);
         await world.EnrolAsync(3, red);

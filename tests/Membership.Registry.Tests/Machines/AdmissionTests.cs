@@ -11,7 +11,8 @@ public sealed class AdmissionTests
 
     private static readonly NewJoinKey Approval = new() { RequiresApproval = true, Label = "laptops" };
 
-    private static MachineRouteOptions WithSteps => new() { AddEnrolmentSteps = (change, node, _) => change.SetValue(node, Zone, $"{change.AdmittedBy!.Label}") };
+    private static MachineRouteOptions WithSteps =>
+        new() { AddEnrolmentSteps = (change, node, _) => change.SetValue(node, Zone, $"{change.AdmittedBy!.Label}") };
 
     [Fact]
     public async Task A_rename_outlasts_later_claims_and_a_departure_frees_the_name()

@@ -91,7 +91,7 @@ public sealed class InventoryProperties(ITestOutputHelper output)
         private async Task UpgradeAsync(Origin origin)
         {
             await world.StartAsync(InventoryWorld.FormerFleet);
-            _networks.AddRange(await Admin.EnumerateNetworksAsync().Select(static one => one.Network).Where(static id => id != NetworkId.Backbone).ToListAsync());
+            _networks.AddRange(await Admin.EnumerateNetworksAsync().Select(static one => one.Network).Where(static id => !id.IsBackbone).ToListAsync());
             for (var machine = 0; machine < 6; machine++) await RunAsync(machine, joinKey: null);
             for (var machine = 0; machine < 6; machine++) await world.SeeAsync(machine, static state => state.IsCurrent);
             if (origin is Origin.FormerReleaseWithThreeRanges) Assert.Equal(0u, (await Admin.SetAddressRangeAsync(IPNetwork.Parse(FormerRange))).Require());
@@ -147,7 +147,8 @@ public sealed class InventoryProperties(ITestOutputHelper output)
         {
             var valueName = (await Admin.GetAddressRangeAsync()).Require().ValueName;
             if (Pick([.. _known.Values]).IpAddress is not { } address) return;
-            if ((await Admin.SetValueAsync(Scope.Of(member.Address.Network, member.Node), valueName, address)).IsDone) Expect(member with { IpAddress = address });
+            var outcome = await Admin.SetValueAsync(Scope.Of(member.Address.Network, member.Node), valueName, address);
+            if (outcome.IsDone) Expect(member with { IpAddress = address });
         }
 
         private async Task RemoveAsync(MemberInfo member)
@@ -164,7 +165,8 @@ public sealed class InventoryProperties(ITestOutputHelper output)
                 Expect(member with { IpAddress = null });
 
             // The last address of a range is not.
-            bool IsUsable(IPAddress address) => range.Contains(address) && (address.GetAddressBytes()[^1] + 1) % (1 << (BitsOf(address) - range.PrefixLength)) != 0;
+            bool IsUsable(IPAddress address) =>
+                range.Contains(address) && (address.GetAddressBytes()[^1] + 1) % (1 << (BitsOf(address) - range.PrefixLength)) != 0;
 
             static int BitsOf(IPAddress address) => address.GetAddressBytes().Length * 8;
         }

@@ -148,7 +148,8 @@ public sealed class LockOutSimulation : IAsyncLifetime
     {
         await SettleAsync(agent => agent.Client.Current is { IsCurrent: true, Failure: null } && agent.HasStoredKey);
         var nodes = await _world.Admin.EnumerateNodesAsync(NodeSelection.All).Where(node => node.Node != _world.Owner).ToListAsync();
-        Assert.Equal(_agents.Select(agent => (agent.Node, agent.Client.PublicKey)).OrderBy(one => one.Node), nodes.Select(node => (node.Node, node.PublicKey!.Value)));
+        var expected = _agents.Select(agent => (agent.Node, agent.Client.PublicKey)).OrderBy(one => one.Node);
+        Assert.Equal(expected, nodes.Select(node => (node.Node, node.PublicKey!.Value)));
         Assert.All(_agents, agent => Assert.Equal(agent.Address, $"{agent.Client.Current.Networks[0].Address}"));
     }
 

@@ -4,7 +4,9 @@ using Membership.Client;
 
 namespace Membership.Registry.Tests.Machines;
 
-/// <summary>One machine's link carries a fraction of its network's changes. The test counts bytes on real sockets, while the machine's timers stand still.</summary>
+/// <summary>
+/// One machine's link carries a fraction of its network's changes. The test counts bytes on real sockets, while the machine's timers stand still.
+/// </summary>
 public sealed class SlowLinkSimulation : IAsyncLifetime
 {
     // The bound of machine-protocol.md, and this link's own buffers.
@@ -31,7 +33,8 @@ public sealed class SlowLinkSimulation : IAsyncLifetime
             using var key = Handlers.TestNode.NewKey();
             var adding = new Transaction();
             var node = adding.RegisterNewNode(key.PublicKey);
-            adding.SetMember(_world.Network, node, Role.Member).SetMemberTags(_world.Network, node, ["seen"]).SetValue(node, Status, new string('x', ValueBytes));
+            adding.SetMember(_world.Network, node, Role.Member).SetMemberTags(_world.Network, node, ["seen"]);
+            adding.SetValue(node, Status, new string('x', ValueBytes));
             _members.Add((await Admin.RunTransactionAsync(adding)).Require().IdOf(node));
         }
     }
