@@ -56,7 +56,6 @@ internal sealed class Follower(MachineClientOptions options, HostRoutes routes, 
         {
             if (options.JoinKey is not null)
             {
-                await calls.FindFormerKeyAsync().ConfigureAwait(false);
                 await EnrolAsync().ConfigureAwait(false);
                 if (routes.CanFollow(stage.Value.State) || stage.Value.IsLoggedOut) return;
             }
@@ -67,7 +66,7 @@ internal sealed class Follower(MachineClientOptions options, HostRoutes routes, 
             calls.UpdateFor(start, now => now.Denied(e));
         }
 
-        var isListed = false;
+        var (isListed, hadNode) = (false, stage.Value.HasNode);
         try
         {
             await StreamAsync(start, () =>
@@ -76,11 +75,14 @@ internal sealed class Follower(MachineClientOptions options, HostRoutes routes, 
                 succeeded();
             }).ConfigureAwait(false);
         }
-        catch (Exception e) when (!isListed && !stop.IsCancellationRequested && (denial ?? WithoutKey(e)) is { } shown)
+        catch (Exception e) when (!WasAdmitted() && !stop.IsCancellationRequested && (denial ?? WithoutKey(e)) is { } shown)
         {
             if (shown.IsFinal) shown.WaitsForAdmin = true;
             throw shown;
         }
+
+        // The first page of a list gives the machine its node.
+        bool WasAdmitted() => isListed || (!hadNode && stage.Value.HasNode);
     }
 
     private static MembershipRequestException? WithoutKey(Exception failure)
@@ -92,6 +94,7 @@ internal sealed class Follower(MachineClientOptions options, HostRoutes routes, 
 
     private async Task EnrolAsync()
     {
+        await calls.FindFormerKeyAsync().ConfigureAwait(false);
         await _enrolling.WaitAsync(stop).ConfigureAwait(false);
         try
         {

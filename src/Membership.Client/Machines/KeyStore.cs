@@ -30,7 +30,12 @@ internal sealed class KeyStore(MachineFiles files, StateFile state)
     /// <exception cref="InvalidDataException">The key is damaged.</exception>
     public StoredKey Open()
     {
-        if (Read(Current) is { } key) return key;
+        if (files.Read(Current) is { } content)
+        {
+            return Parse(Current, content) ?? throw new InvalidDataException(
+                $"{files[Current]} is not a node key, which is {NodeKey.SeedBytes} random bytes or an Ed25519 key in PEM. Restore it from a backup to keep "
+                + "this machine's node, or delete it to enrol as a new node.");
+        }
 
         // A new key is a new machine, which must not return to the node of the deleted one.
         files.Delete(Former);
@@ -38,19 +43,17 @@ internal sealed class KeyStore(MachineFiles files, StateFile state)
         return Create(Current);
     }
 
-    /// <inheritdoc cref="Open" path="/exception"/>
-    public StoredKey? ReadNext() => Read(Next);
+    /// <summary>Returns null for a missing or damaged key.</summary>
+    public StoredKey? ReadNext() => files.Read(Next) is { } content ? Parse(Next, content) : null;
 
-    /// <summary>Reads the former keys, the newest first. Each line has a seed in base64, a space and a cluster id.</summary>
-    /// <exception cref="InvalidDataException">The file is damaged.</exception>
+    /// <summary>Reads the former keys, the newest first. Each line has a seed in base64, a space and a cluster id. It skips damaged lines.</summary>
     public List<StoredKey> ReadFormer() =>
     [
-        .. from line in Encoding.UTF8.GetString(files.Read(Former) ?? []).Split('\n', StringSplitOptions.RemoveEmptyEntries)
+        .. from line in Encoding.UTF8.GetString(files.Read(Former) ?? []).Split('\n')
            let parts = line.Split(' ', 2)
            let seed = new byte[NodeKey.SeedBytes]
-           select parts is [var text, var cluster] && Convert.TryFromBase64String(text, seed, out _)
-               ? StoredKey.Of(seed) with { RetiredIn = cluster }
-               : throw new InvalidDataException($"{files[Former]} is damaged."),
+           where parts.Length == 2 && Convert.TryFromBase64String(parts[0], seed, out _)
+           select StoredKey.Of(seed) with { RetiredIn = parts[1] },
     ];
 
     /// <summary>Proves that the key's own file can be replaced, by replacing it with a copy.</summary>
@@ -60,6 +63,7 @@ internal sealed class KeyStore(MachineFiles files, StateFile state)
         try
         {
             if (files.IsLink(Current)) throw new IOException("It is a link.");
+            if (files.IsKeyShared) throw new IOException("Another account reads it, and could not read root's new file.");
             files.Replace(Current, files.Read(Current) ?? throw new IOException("It is missing."));
         }
         catch (Exception e) when (MachineFiles.IsFailure(e))
@@ -69,14 +73,15 @@ internal sealed class KeyStore(MachineFiles files, StateFile state)
         }
     }
 
+    /// <summary>Call it only if <see cref="ReadNext"/> has found none.</summary>
     public StoredKey CreateNext()
     {
-        var existed = files.Exists(Next);
+        files.Delete(Next);
         try
         {
             return Create(Next);
         }
-        catch when (!existed)
+        catch
         {
             // The next start would begin the rotation that has failed.
             Storage.DurableFile.Discard(files[Next]);
@@ -99,13 +104,10 @@ internal sealed class KeyStore(MachineFiles files, StateFile state)
         return StoredKey.Of(seed);
     }
 
-    private StoredKey? Read(string name)
+    private StoredKey? Parse(string name, byte[] content)
     {
-        if (files.Read(name) is not { } content) return null;
         using var text = new StreamReader(new MemoryStream(content));
-        var seed = KeyFiles.IsSeed(content) ? content : KeyFiles.FindSeed(text.ReadToEnd()) ?? throw new InvalidDataException(
-            $"{files[name]} is not a node key, which is {NodeKey.SeedBytes} random bytes or an Ed25519 key in PEM. Restore it from a backup to keep this "
-            + "machine's node, or delete it to enrol as a new node.");
+        if ((KeyFiles.IsSeed(content) ? content : KeyFiles.FindSeed(text.ReadToEnd())) is not { } seed) return null;
         files.TryMakePrivate(name);
         return StoredKey.Of(seed);
     }

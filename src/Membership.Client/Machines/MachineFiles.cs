@@ -22,7 +22,11 @@ internal sealed class MachineFiles
         (_folder, _probe) = (DurableFolder.Create(folder), probe);
         if (!Environment.IsPrivilegedProcess) return;
         _owner = new[] { this[Key], Path.Join(_folder, ".") }.Select(UnixFile.Find).FirstOrDefault(static file => file is { User: not 0 });
+        IsKeyShared = _owner is null && OperatingSystem.IsLinux() && Exists(Key) && IsSharedByRoot();
     }
+
+    /// <summary>True during a run as root if another account seems to read root's key through its permissions, which must therefore stay.</summary>
+    public bool IsKeyShared { get; }
 
     /// <summary>False during a run as root in another account's folder, because that account could replace a file with a link.</summary>
     public bool MayAppend => _owner is null;
@@ -88,18 +92,22 @@ internal sealed class MachineFiles
         });
     }
 
-    /// <summary>Locks a file against other processes without write access. Returns null if the file cannot be opened or created.</summary>
+    /// <summary>Locks the folder itself, which works on any disk and for any account. Returns null on other systems than Linux.</summary>
+    /// <inheritdoc cref="TryLock(string)" path="/exception"/>
+    public FolderLock? TryLockFolder() => FolderLock.TryTake(_folder, out var isHeld) ?? (isHeld ? throw InUse(inner: null) : null);
+
+    /// <summary>Locks a file, without write access. Returns null if the file cannot be opened or created.</summary>
     /// <exception cref="IOException">Another process has the lock.</exception>
-    public FileStream? TryLock(string name, bool mayCreate)
+    public FileStream? TryLock(string name)
     {
         try
         {
-            if (mayCreate && !Exists(name)) CreateEmpty(name);
+            if (!Exists(name)) CreateEmpty(name);
             return new(this[name], FileMode.Open, FileAccess.Read, FileShare.None, bufferSize: 0);
         }
         catch (IOException e) when (IsLocked(e))
         {
-            throw new IOException($"Cannot lock {this[name]}, because another agent uses this folder. Stop it, or give each agent its own.", e);
+            throw InUse(e);
         }
         catch (Exception e) when (IsFailure(e))
         {
@@ -110,7 +118,7 @@ internal sealed class MachineFiles
     /// <summary>Takes away other accounts' permissions, unless the file is on a read-only mount or belongs to another account.</summary>
     public void TryMakePrivate(string name)
     {
-        if (OperatingSystem.IsWindows() || _owner is not null) return;
+        if (OperatingSystem.IsWindows() || _owner is not null || IsKeyShared) return;
         try
         {
             if ((File.GetUnixFileMode(this[name]) & ~Private) != 0) File.SetUnixFileMode(this[name], Private);
@@ -124,6 +132,16 @@ internal sealed class MachineFiles
     // EWOULDBLOCK on Linux and on macOS, and a sharing violation on Windows.
     private static bool IsLocked(IOException e) =>
         e.HResult == (OperatingSystem.IsLinux() ? 11 : OperatingSystem.IsWindows() ? unchecked((int)0x80070020) : 35);
+
+    private IOException InUse(Exception? inner) => new($"Cannot lock {_folder}, because another agent uses it. Stop that, or give each its own folder.", inner);
+
+    [System.Runtime.Versioning.SupportedOSPlatform("linux")]
+    private bool IsSharedByRoot()
+    {
+        var (key, folder) = (File.GetUnixFileMode(this[Key]), File.GetUnixFileMode(_folder));
+        if (key.HasFlag(UnixFileMode.GroupRead) && UnixFile.Find(this[Key]) is { Group: not 0 }) return true;
+        return key.HasFlag(UnixFileMode.OtherRead) && (folder & (UnixFileMode.GroupWrite | UnixFileMode.OtherWrite)) != 0;
+    }
 
     // A rename could replace the file that a concurrent agent has just created and locked.
     private void CreateEmpty(string name)

@@ -16,14 +16,13 @@ internal sealed class MachineFolder : IDisposable
     private readonly MachineFiles _files;
     private readonly ILogger? _logger;
     private readonly string? _joinKey;
-    private FileStream? _lock;
+    private FolderLock? _folderLock;
+    private FileStream? _fileLock;
     private bool _hasState;
 
-    /// <exception cref="IOException">Another client uses the folder.</exception>
     public MachineFolder(string path, MachineClientOptions options)
     {
         (_files, _logger, _joinKey) = (new(path, options.FileProbe), options.Logger, options.JoinKey);
-        _lock = _files.TryLock(Lock, mayCreate: true);
         State = new(_files);
     }
 
@@ -32,22 +31,17 @@ internal sealed class MachineFolder : IDisposable
     /// <summary>The first file that the start had to do without; null for none.</summary>
     public Exception? Problem { get; private set; }
 
-    /// <summary>Reads the keys, and creates the first.</summary>
-    /// <exception cref="IOException">The key cannot be read or created, or another client uses it.</exception>
+    /// <summary>Locks the folder, reads the keys, and creates the first.</summary>
+    /// <exception cref="IOException">The key cannot be read or created, or another client uses the folder.</exception>
     /// <exception cref="InvalidDataException">The key is damaged.</exception>
     public MachineKeys OpenKeys()
     {
-        // Without a lock file, as on a disk that has always been read-only, the agents lock the key.
-        if (_lock is null) _files.TryLock(MachineFiles.Key, mayCreate: false)?.Dispose();
-        var store = new KeyStore(_files, State);
-        var current = store.Open();
-        _lock ??= _files.TryLock(MachineFiles.Key, mayCreate: false);
-
-        StoredKey? next = null;
-        List<StoredKey> former = [];
-        Try(() => next = store.ReadNext());
-        Try(() => former = store.ReadFormer());
-        return new(store, current, next, former);
+        // The lock file serves other systems, and excludes agents of 2.0.
+        _folderLock = _files.TryLockFolder();
+        _fileLock = _files.TryLock(Lock);
+        var keys = new MachineKeys(new KeyStore(_files, State));
+        Try(keys.Load);
+        return keys;
     }
 
     /// <summary>Returns the stage in which the machine starts. The application's saved state counts only until the folder has one.</summary>
@@ -93,7 +87,11 @@ internal sealed class MachineFolder : IDisposable
         return _joinKey is null || HasMark(Left);
     }
 
-    public void Dispose() => _lock?.Dispose();
+    public void Dispose()
+    {
+        _fileLock?.Dispose();
+        _folderLock?.Dispose();
+    }
 
     private static byte[] MarkOf(string joinKey) => SHA256.HashData(Encoding.UTF8.GetBytes(joinKey));
 
@@ -123,7 +121,7 @@ internal sealed class MachineFolder : IDisposable
         {
             use();
         }
-        catch (Exception e) when (MachineFiles.IsFailure(e) || e is InvalidDataException or JsonException)
+        catch (Exception e) when (MachineFiles.IsFailure(e) || e is JsonException)
         {
             Problem ??= e;
             Retries.Log(_logger, logger => Retries.LogUnusableFile(logger, e.Message));

@@ -16,12 +16,20 @@ internal sealed class MachineKeys : IDisposable
     private StoredKey? _pending;
     private volatile NodeKey _current;
     private volatile NodeKey? _next;
+    private volatile int _switches;
+    private bool _isLoaded;
 
     /// <summary>Uses a key that the application owns, and that cannot be rotated.</summary>
     public MachineKeys(NodeKey key) => _current = key;
 
-    public MachineKeys(KeyStore store, StoredKey current, StoredKey? next, List<StoredKey> former) =>
-        (_store, _stored, _pending, _former, _current, _next) = (store, current, next, former, current.Key, next?.Key);
+    public MachineKeys(KeyStore store)
+    {
+        (_store, _stored) = (store, store.Open());
+        _current = _stored.Key;
+    }
+
+    /// <summary>Increases whenever <see cref="Current"/> changes, which can be back to the same key.</summary>
+    public int Switches => _switches;
 
     /// <summary>The key that signs requests.</summary>
     public NodeKey Current => _current;
@@ -29,13 +37,36 @@ internal sealed class MachineKeys : IDisposable
     /// <summary>The key of an unfinished rotation, which the registry may already have; null for none.</summary>
     public NodeKey? Next => _next;
 
-    /// <summary>True when the machine has ever finished a rotation.</summary>
-    public bool HasFormer => _former.Count > 0;
+    /// <summary>False when the machine has certainly never finished a rotation.</summary>
+    public bool MayHaveFormer => _former.Count > 0 || (_store is not null && !_isLoaded);
+
+    /// <summary>Reads the next and the former keys, unless that has succeeded before.</summary>
+    /// <exception cref="IOException">The disk has failed.</exception>
+    public void Load()
+    {
+        lock (_sync)
+        {
+            if (_isLoaded || _store is null) return;
+            _pending ??= _store.ReadNext();
+            _next ??= _pending?.Key;
+            _former.AddRange(_store.ReadFormer().ExceptBy([.. _former.Select(static key => key.Key.PublicKey)], static key => key.Key.PublicKey));
+            _isLoaded = true;
+        }
+    }
 
     /// <summary>Returns the other keys that a registry may have, the newest first. Only a restored cluster can have one that another has replaced.</summary>
     /// <param name="cluster">The registry's cluster; null to omit the former keys.</param>
     public NodeKey[] FindOthers(string? cluster)
     {
+        try
+        {
+            Load();
+        }
+        catch (Exception e) when (MachineFiles.IsFailure(e))
+        {
+            // The start has reported it, and the next search tries again.
+        }
+
         lock (_sync)
         {
             var former = _former.Where(key => cluster is not null && key.RetiredIn != cluster);
@@ -51,6 +82,7 @@ internal sealed class MachineKeys : IDisposable
         if (_store is null) throw new InvalidOperationException("To rotate its key safely, the client must store it. Pass a folder to its constructor.");
         lock (_sync)
         {
+            Load();
             _store.ProveReplaceable();
             return _next = (_pending ??= _store.CreateNext()).Key;
         }
@@ -76,6 +108,7 @@ internal sealed class MachineKeys : IDisposable
         {
             if (_current != rejected) return;
             _current = accepted;
+            _switches++;
             _next = _pending?.Key ?? (accepted == _stored!.Key ? null : _stored.Key);
             if (accepted != _pending?.Key || _former.Exists(key => key.Key.PublicKey == _stored!.Key.PublicKey)) return;
 
@@ -92,6 +125,7 @@ internal sealed class MachineKeys : IDisposable
         lock (_sync)
         {
             if (_current != _pending?.Key) return;
+            Load();
             _store!.Promote(_current.PublicKey, _former);
             (_stored, _pending, _next) = (_pending, null, null);
         }

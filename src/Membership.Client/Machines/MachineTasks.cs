@@ -189,17 +189,15 @@ internal sealed class MachineTasks
     {
         var now = await _stage.WaitAsync(static next => next.State.Status is MachineStatus.Leaving, _stop).ConfigureAwait(false);
         await _follower.WaitForEnrolmentAsync().ConfigureAwait(false);
-        Exception? rejection = null;
         try
         {
             await _calls.SendAsync(key => _routes.LeaveAsync(new(key, new() { Cursor = now.CursorOfLogout }), _stop)).ConfigureAwait(false);
         }
-        catch (MembershipRequestException e) when (e.Means(Meaning.UnknownSigner))
+        catch (MembershipRequestException e) when (e.Means(Meaning.UnknownSigner) && e.NamedNode is null)
         {
-            // The machine has no node, for example because the response to an earlier attempt was lost. Or its node has a newer key, and stays.
-            if (e.NamedNode is not null) rejection = e;
+            // The machine has no node, for example because the response to an earlier attempt was lost.
         }
-        catch (MembershipRequestException e) when (e.Code is Code.Suspended)
+        catch (MembershipRequestException e) when (e.Code is Code.Suspended || e.Means(Meaning.UnknownSigner))
         {
             _folder?.CancelLogout();
             _stage.Update(next => next.LogoutEnded(MachineStatus.Joining, e));
@@ -207,7 +205,7 @@ internal sealed class MachineTasks
         }
 
         var staysOut = _folder?.FinishLogout() ?? true;
-        _stage.Update(next => next.LogoutEnded(staysOut ? MachineStatus.Left : MachineStatus.Joining, rejection));
+        _stage.Update(next => next.LogoutEnded(staysOut ? MachineStatus.Left : MachineStatus.Joining));
         succeeded();
     }
 

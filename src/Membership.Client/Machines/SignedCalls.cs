@@ -14,7 +14,7 @@ internal sealed class SignedCalls(MachineKeys keys, HostRoutes routes, Watched<M
     {
         while (true)
         {
-            var key = keys.Current;
+            var (switches, key) = (keys.Switches, keys.Current);
             try
             {
                 await send(key).ConfigureAwait(false);
@@ -22,7 +22,7 @@ internal sealed class SignedCalls(MachineKeys keys, HostRoutes routes, Watched<M
             }
             catch (MembershipRequestException e) when (e.Means(Meaning.UnknownSigner) || e.Code is Code.KeyInUse)
             {
-                if (!await FindOtherKeyAsync(key).ConfigureAwait(false)) throw;
+                if (!await FindOtherKeyAsync(key, switches).ConfigureAwait(false)) throw;
             }
         }
     }
@@ -48,23 +48,23 @@ internal sealed class SignedCalls(MachineKeys keys, HostRoutes routes, Watched<M
     /// <summary>Finds a key that a restore has revived, before an enrolment would make the machine a new node.</summary>
     public async Task FindFormerKeyAsync()
     {
-        var key = keys.Current;
-        if (keys.HasFormer && !await IsKnownAsync(key).ConfigureAwait(false)) await FindOtherKeyAsync(key).ConfigureAwait(false);
+        var (switches, key) = (keys.Switches, keys.Current);
+        if (keys.MayHaveFormer && !await IsKnownAsync(key).ConfigureAwait(false)) await FindOtherKeyAsync(key, switches).ConfigureAwait(false);
     }
 
     // Adopts the next key only if the registry knows it. A removal blocks the old key, so a removed machine could otherwise enrol with the new one.
-    private async Task<bool> FindOtherKeyAsync(NodeKey rejected)
+    private async Task<bool> FindOtherKeyAsync(NodeKey rejected, int switches)
     {
         var cluster = routes.Cluster;
-        foreach (var other in keys.FindOthers(cluster == _searched ? null : cluster))
+        var others = keys.FindOthers(cluster == _searched ? null : cluster);
+        foreach (var other in others.TakeWhile(_ => keys.Switches == switches))
         {
-            if (keys.Current != rejected) break;
-            if (await IsKnownAsync(other).ConfigureAwait(false)) keys.Switch(rejected, other, routes.Cluster);
+            if (await IsKnownAsync(other).ConfigureAwait(false) && keys.Switches == switches) keys.Switch(rejected, other, routes.Cluster);
         }
 
-        if (keys.Current == rejected) _searched = cluster;
+        if (keys.Switches == switches && others is not []) _searched = cluster;
         stage.Update(now => keys.Next is { } next && next != now.NextKey ? now with { NextKey = next } : now);
-        return keys.Current != rejected;
+        return keys.Switches != switches;
     }
 
     private async Task<bool> IsKnownAsync(NodeKey key)

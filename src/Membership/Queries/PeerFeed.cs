@@ -1,4 +1,4 @@
-using System.Collections.Immutable;
+using Membership.State;
 
 namespace Membership.Queries;
 
@@ -40,7 +40,9 @@ internal sealed class PeerFeed(PeerSample? sample, int pageBytes, int lossBytes 
         var nodes = shared.CopyMembers(view);
         var sight = isSameSight ? _sent! with { Nodes = nodes } : SentSight.Of(view, nodes);
         var suspects = Sample(view, shared, last, FindSuspects(view, last, next, named, sight));
-        var page = suspects is null ? BeginList(view, shared, next, cursor is null ? null : named ?? []) : Update(view, shared, last, next, suspects);
+        var page = suspects is null
+            ? BeginList(view, shared, next, cursor is null ? null : named ?? FindRotated(view, last, nodes))
+            : Update(view, shared, last, next, suspects);
 
         (_sent, _needsList) = (sight, false);
         _settled = HasBacklog ? _settled ?? last : null;
@@ -62,6 +64,14 @@ internal sealed class PeerFeed(PeerSample? sample, int pageBytes, int lossBytes 
         (_sent, _needsList) = (null, true);
         return null;
     }
+
+    // Without the events, any later change of a node that has ever replaced its key may have been another replacement.
+    private static Suspect[] FindRotated(PeerView view, PeerCursor last, SeenNode[] nodes) =>
+    [
+        .. from seen in nodes
+           where view.State.Tables.TryGetNode(seen.Node, out var node) && node.KeyVersion > 1 && node.ChangedAt >= last.NextRevision
+           select new Suspect(seen.Node, IsOfNetwork: true, IsLoss: true),
+    ];
 
     // Returns null when the consumer needs a new list.
     private Suspect[]? FindSuspects(PeerView view, PeerCursor last, PeerCursor next, Suspect[]? named, SentSight sight)

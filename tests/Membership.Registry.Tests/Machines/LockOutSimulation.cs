@@ -74,6 +74,7 @@ public sealed class LockOutSimulation : IAsyncLifetime
         var agent = (await AddAsync(1))[0];
         var old = await File.ReadAllBytesAsync(Path.Combine(agent.Folder, "node.key"));
         await agent.Client.RotateKeyAsync();
+        var newer = await File.ReadAllBytesAsync(Path.Combine(agent.Folder, "node.key"));
         agent.JoinKey = await CreateKeyAsync();
 
         await agent.RestartAsync(change: folder => File.WriteAllBytes(Path.Combine(folder, "node.key"), old));
@@ -82,6 +83,9 @@ public sealed class LockOutSimulation : IAsyncLifetime
         Assert.Contains("Put the newer node.key back", failure.Message, StringComparison.Ordinal);
         var logout = await Assert.ThrowsAsync<MembershipRequestException>(() => agent.Client.LeaveAsync());
         Assert.Contains($"deregister node {agent.Node}", logout.Message, StringComparison.Ordinal);
+
+        await agent.RestartAsync(change: folder => File.WriteAllBytes(Path.Combine(folder, "node.key"), newer));
+        await SettleAsync();
     }
 
     private async Task<string> CreateKeyAsync() => (await _world.Admin.CreateJoinKeyAsync(_world.Network, new() { Enrols = true })).Require().Key;

@@ -137,6 +137,8 @@ public sealed class MachineFolderTests : IDisposable
     {
         await using var first = Start();
         Assert.Contains("another agent", Assert.Throws<IOException>(() => Start()).Message, StringComparison.Ordinal);
+        if (OperatingSystem.IsLinux()) File.Delete(Path.Combine(Home, "node.lock"));
+        Assert.Throws<IOException>(() => Start());
 
         await first.DisposeAsync();
         await using var second = Start();

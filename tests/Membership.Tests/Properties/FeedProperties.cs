@@ -42,14 +42,16 @@ public sealed class FeedProperties(ITestOutputHelper output) : HistoryProperties
                 var view = new Viewer(step.After, Actor.ForNode(node)).At(PeerProperties.ClockOf(step)).ViewPeers(selection).Answer;
                 if (view is null || view.SelectsQuietValue()) continue;
                 if (!shared.TryGetValue(PeerSight.Of(view), out var work)) shared[PeerSight.Of(view)] = work = new();
-                if (!agents.TryGetValue(node, out var own)) agents[node] = own = [new(), new(), new(), new(), new() { IsFormer = true }];
+                if (!agents.TryGetValue(node, out var own))
+                    agents[node] = own = [new(), new(), new(), new(), new() { IsFormer = true }, new() { Forgets = true }];
 
-                // The first never reconnects, and the second only reads now and then. The others reconnect, and the last two also forget an unfinished list.
+                // The first never reconnects, and the second only reads now and then. The others reconnect, and two also forget an unfinished list.
                 var turn = number + (int)node.Value;
                 if (turn % 3 == 0) own[2].Reconnect();
                 if (turn % 4 == 0) own[3].Restart();
                 if (turn % 6 == 0) own[4].Restart();
-                foreach (var agent in own.Where(agent => agent != own[1] || turn % 5 == 0)) agent.Read(view, events, work);
+                if (turn % 5 == 0) own[5].Reconnect();
+                foreach (var agent in own.Where(agent => (agent != own[1] && agent != own[5]) || turn % 5 == 0)) agent.Read(view, events, work);
                 if (turn % 7 != 0) continue;
                 foreach (var agent in own) agent.Drain(view, events, work);
                 Assert.True(own[0].Lists == 1 || events.Exists(applied => MayReset(applied.Event)), $"Node {node} got a new list by '{step}'.");
@@ -76,6 +78,8 @@ public sealed class FeedProperties(ITestOutputHelper output) : HistoryProperties
 
         /// <summary>True to follow the protocol of 2.0.0, in which a page of a new list leaves the old one as it is.</summary>
         public bool IsFormer { get; init; }
+
+        public bool Forgets { get; init; }
 
         public int Lists { get; private set; }
 
@@ -106,7 +110,10 @@ public sealed class FeedProperties(ITestOutputHelper output) : HistoryProperties
 
         public void Read(PeerView view, List<AppliedEvent> events, SharedPeers shared)
         {
-            var page = _feed.Continue(view, _position, from => events.Where(applied => applied.Revision >= from), shared);
+            // This agent's hosts keep only the latest events.
+            var oldest = Forgets && events.Count > 3 ? events[^3].Revision : 0;
+            PeerEvents read = from => from < oldest ? null : events.Where(applied => applied.Revision >= from);
+            var page = _feed.Continue(view, _position, read, Forgets ? new() : shared);
             var expected = view.ListAll(after: default).Items.ToDictionary(peer => peer.Node);
             _everVisible.UnionWith(expected.Keys);
             Assert.Subset(expected.Values.ToHashSet(), page.Peers.ToHashSet());
@@ -118,14 +125,12 @@ public sealed class FeedProperties(ITestOutputHelper output) : HistoryProperties
             if (IsFormer && page.IsPartial) return;
             Assert.Subset(expected.Keys.ToHashSet(), _used.Keys.ToHashSet());
             if (page is { IsPartial: false, IsCatchingUp: false }) Assert.Equal(expected.Keys.Order(), _used.Keys.Order());
+            Assert.All(_used.Values, peer => Assert.Equal(expected[peer.Node].PublicKey, peer.PublicKey));
 
-            // After a reset, the host may not know the events in between.
+            // A peer that stays in the old list during a new one may still show a network that the two no longer share.
             if (_unfinished is not null && Lists > 1) return;
             foreach (var peer in _used.Values)
-            {
-                Assert.Equal(expected[peer.Node].PublicKey, peer.PublicKey);
                 Assert.Subset(expected[peer.Node].Networks.Select(one => one.Network).ToHashSet(), peer.Networks.Select(one => one.Network).ToHashSet());
-            }
         }
 
         private void Apply(PeerPage page)
