@@ -94,7 +94,8 @@ public sealed record EnrolNode(PublicKey PublicKey, NetworkId Network, uint KeyI
         if (node is null && Register(c, key.NodeLifetimeS, out id) is var code and not Code.Ok) return code;
         if (node is null && key.ExternalId.Length > 0) SetExternalId.Set(c, id, key.ExternalId);
 
-        // 7. The node joins, and gets the key's lifetime.
+        // 7. The node joins, and gets the key's lifetime. Its new membership must not be named after a former host name.
+        if (node is not null && HostName is not null) Activation.Claim(c, id, HostName);
         var (_, keepsExpiry) = JoinKeyUse.Admit(c, KeyName, key, id);
         var isApplied = JoinKeyTerms.ApplyLifetime(c, Network, key, id) && !keepsExpiry;
         if (!isApplied) UsedKeys.Note(c.State, id, KeyName, enrols: true, isApplied: false);
