@@ -61,6 +61,9 @@ internal static class Leases
             if (end.Renewed <= after) continue;
             var later = end with { Renewed = ExpiryTables.Move(end.Renewed, ms), RenewedAt = end.RenewedAt <= validUntil ? end.RenewedAt : 0 };
             if (later != end) moved.Add(new(node, later));
+
+            // A renewal from before the lease must not become the last one again.
+            if (end.RenewedAt > validUntil) state.PutSeen(node, time: null);
         }
 
         state.PutNodeEnds(moved);
