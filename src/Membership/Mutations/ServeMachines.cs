@@ -29,7 +29,10 @@ internal sealed record ServeMachines(MachineSettings Settings) : Mutation
         if (Settings.HasSteps) return Code.Ok;
 
         foreach (var ((node, network), _) in c.State.Tables.Machines.Due.CopyRange((default, new(new(uint.MaxValue), default))))
-            Activation.Finish(c, network, node);
+        {
+            if (c.State.TryGetNetwork(network, out _)) Activation.Finish(c, network, node);
+        }
+
         return Code.Ok;
     }
 }
