@@ -14,6 +14,8 @@ internal sealed record Field(string Text, Func<Mutation, Lookup, Mutation> Set)
 
     public static Field Person(string person) => Of<Mutation>($"person={Quote(person)}", mutation => mutation with { OnBehalfOf = person });
 
+    public static Field HostName(string name) => Of<EnrolNode>($"host_name={Quote(name)}", mutation => mutation with { HostName = name });
+
     /// <summary>The field <c>node_id</c> of a command that requires a role.</summary>
     public static Field Claim(string node) => new($"node_id={node}", (mutation, ids) => With(mutation, nameof(KickMember.Node), ids.Node(node)));
 

@@ -69,7 +69,7 @@ public static class Histories
     ]);
 
     private static Subject WithMistakes(int length, Generator commands) =>
-        new(length, commands) { HasMistakes = true, Lifetimes = Themes.ShortLifetimes, HasDates = true, ComparesRevisions = true };
+        new(length, commands) { HasMistakes = true, HasHosts = true, Lifetimes = Themes.ShortLifetimes, HasDates = true, ComparesRevisions = true };
 
     private static Arbitrary<History> Shrinking(Gen<History> histories) => Arb.From(histories, Shrink.Smaller);
 }

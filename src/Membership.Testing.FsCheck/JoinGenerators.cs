@@ -22,7 +22,8 @@ internal static class JoinGenerators
             Gen.Constant(NodeGenerators.NewName(pick)),
             Prefer(60, EnrolledNodes(pick), () => NodeGenerators.UsedKey(pick)))
         from secret in Prefer(95, [Request.Secret], () => Gen.Constant("other"))
-        from request in pick.Spoil(Request.Enrol(network, node, id, secret), 8, Field.Verdict(Code.KeyInvalid), Field.Verdict(Code.SignatureInvalid))
+        from named in MachineGenerators.WithHostName(pick, Request.Enrol(network, node, id, secret))
+        from request in pick.Spoil(named, 8, Field.Verdict(Code.KeyInvalid), Field.Verdict(Code.SignatureInvalid))
         from sender in pick.OrMistake(Gen.Constant(Request.Admin), 50, () => Usually([request.Sender], pick.Anyone))
         select (Command)(request with { Sender = sender });
 
@@ -44,9 +45,10 @@ internal static class JoinGenerators
         from labelled in Maybe(tagged, 10, Field.Of<CreateJoinKey>($"label={Field.Quote(label)}", m => m with { Label = label }))
         from lease in Gen.OneOf(Gen.Constant(0u), ExpiryGenerators.Lifetime(pick))
         from waits in Gen.Elements(false, false, false, true)
+        from person in pick.OrMistake(Prefer(pick.State.Version < StateVersions.Machines ? 95 : 65, [""], () => Gen.Elements("ann", "Bob")), 3, new string('x', 257))
         let enrolment = Field.Of<CreateJoinKey>(
-            $"enrols node_lifetime={lease}s{(waits ? " requires_approval" : "")}",
-            m => m with { Enrols = true, NodeLifetimeS = lease, RequiresApproval = waits })
+            $"enrols node_lifetime={lease}s{(waits ? " requires_approval" : "")}{(person is "" ? "" : $" external_id={Field.Quote(person)}")}",
+            m => m with { Enrols = true, NodeLifetimeS = lease, RequiresApproval = waits, ExternalId = person })
         from request in Maybe(labelled, enrols, enrolment)
         from sent in pick.Manage(network, request)
         select sent;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 
@@ -238,6 +239,30 @@ internal sealed record Request(string Sender, string Words, Func<Lookup, Mutatio
     public static Request Withdraw(string network, string node) =>
         new(node, $"withdraw_join_request {node} {network}", ids => new WithdrawJoinRequest(ids.Node(node), ids.Network(network)));
 
+    // Machines.
+
+    public static Request Approve(string network, string node) =>
+        new(Admin, $"approve_member {network} {node}", ids => new ApproveMember(ids.Network(network), ids.Node(node)));
+
+    public static Request RenameMember(string network, string node, string name) =>
+        new(Admin, $"rename_member {network} {node} {Field.Quote(name)}", ids => new RenameMember(ids.Network(network), ids.Node(node), name));
+
+    public static Request SetRange(IPNetwork? range, string? valueName = null) => new(
+        Admin,
+        $"set_address_range {RangeText(range)}{(valueName is null ? "" : $" value_name={Field.Quote(valueName)}")}",
+        _ => new SetAddressRange(range, valueName));
+
+    public static Request Claim(string node, string hostName) =>
+        new(node, $"claim_host_name {node} {Field.Quote(hostName)}", ids => new ClaimHostName(ids.Node(node), hostName));
+
+    public static Request Finish(string network, string node, uint key) =>
+        new(Admin, $"finish_enrolment {network} {node} {key}", ids => new FinishEnrolment(ids.Network(network), ids.Node(node), key));
+
+    public static Request Serve(IPNetwork? range, string valueName, bool isChosen, bool hasSteps) => new(
+        Admin,
+        $"serve_machines {RangeText(range)} value_name={Field.Quote(valueName)}{(isChosen ? "" : " undecided")}{(hasSteps ? " steps" : "")}",
+        _ => new ServeMachines(new(valueName, range, isChosen, hasSteps)));
+
     // Expiry.
 
     public static Request SetMemberExpiry(string network, string node, Expiry end) =>
@@ -288,6 +313,8 @@ internal sealed record Request(string Sender, string Words, Func<Lookup, Mutatio
     private static string OnOrOff(bool on) => on ? "on" : "off";
 
     private static string List(string[] words) => string.Concat(words.Select(word => $" {Field.Quote(word)}"));
+
+    private static string RangeText(IPNetwork? range) => range?.ToString() ?? "none";
 
     private static string RuleText(JoinRule rule) => Enum.IsDefined(rule) ? rule.ToText() : "unknown";
 

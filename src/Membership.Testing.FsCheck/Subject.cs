@@ -21,6 +21,9 @@ internal sealed record Subject(int Length, Generator Commands)
     /// <summary>True for invalid fields, unknown ids, all kinds of senders, and the <see cref="Traffic"/> of a real log.</summary>
     public bool HasMistakes { get; init; }
 
+    /// <summary>True for the mutations and fields that only the machine routes propose. A client cannot send them, so no public history has them.</summary>
+    public bool HasHosts { get; init; }
+
     /// <summary>The percentage of commands of the <see cref="Traffic"/> that raise the state version.</summary>
     public int Upgrades { get; init; }
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Net;
 using Membership.Events;
 
 namespace Membership.Tests.Golden;
@@ -67,6 +68,11 @@ internal static class GoldenEvents
         ["network.left.old_tags"] = new NetworkLeft(Bob, Net) { Cause = DepartureCause.Expired, OldTags = ["web"] },
         ["member.kicked.old_tags"] = new MemberKicked(Bob, Net, Role.Member) { OldTags = [] },
         ["member_tags.changed.old_tags"] = new MemberTagsChanged(Net, Bob, ["db"]) { OldTags = ["web"] },
+        ["address_range.set"] = new AddressRangeSet(IPNetwork.Parse("10.8.0.0/16"), "address.number"),
+        ["address_range.set.ipv6"] = new AddressRangeSet(IPNetwork.Parse("fd00:0:0:a::/64"), "overlay"),
+        ["address_range.set.none"] = new AddressRangeSet(null, "address.number"),
+        ["member.renamed"] = new MemberRenamed(Net, Bob, "laptop-2"),
+        ["enrolment.finished"] = new EnrolmentFinished(Net, Bob),
         ["join_request.created"] = new JoinRequestCreated(Net, Bob),
         ["join_request.removed"] = new JoinRequestRemoved(Net, Bob, JoinRequestCause.Declined),
         ["signing_key.rotated"] = new SigningKeyRotated(1, true),

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Net;
 using static Membership.Tests.Golden.GoldenValues;
 
 namespace Membership.Tests.Golden;
@@ -101,6 +102,20 @@ internal static class GoldenProposals
         ["set_member_suspended.on"] = By(Actor.Admin(), new SetMemberSuspended(new(300), new(70_000), true, new(2))),
         ["set_node_suspended.off"] = By(Actor.Admin(), new SetNodeSuspended(new(70_000), false)),
         ["allocate_value.of_member"] = By(Actor.Admin(), new AllocateValue(Scope.Of(new(300), new(70_000)), "address", 1, uint.MaxValue)),
+        ["create_join_key.external_id"] = By(Actor.Admin(), FullKey with { Enrols = true, ExternalId = "böb@corp" }),
+        ["enrol_node.host_name"] = By(Actor.Admin(), new EnrolNode(Key(7), new(1), 7, Verifier(4).Mac) { HostName = "Böb's Laptop" }),
+        ["set_address_range.ipv4"] = By(Actor.Admin(), new SetAddressRange(IPNetwork.Parse("10.8.0.0/16"))),
+        ["set_address_range.ipv6"] = By(Actor.Admin(), new SetAddressRange(IPNetwork.Parse("fd00:0:0:a::/64"), "overlay")),
+        ["set_address_range.none"] = By(Actor.Admin(), new SetAddressRange(null)),
+        ["approve_member.plain"] = By(Actor.Admin(), new ApproveMember(new(300), new(70_000))),
+        ["approve_member.with_node_id"] = Signed(Actor.ForNode(new(2)), new ApproveMember(new(300), new(70_000), new(2))),
+        ["rename_member.plain"] = By(Actor.Admin(), new RenameMember(new(300), new(70_000), "laptop-2")),
+        ["rename_member.with_node_id"] = Signed(Actor.ForNode(new(2)), new RenameMember(new(300), new(70_000), "laptop-2", new(2))),
+        ["claim_host_name.plain"] = By(Actor.ForNode(new(70_000)), new ClaimHostName(new(70_000), "Böb's Laptop")),
+        ["finish_enrolment.plain"] = By(Actor.Admin(), new FinishEnrolment(new(300), new(70_000), 2_000_000_000)),
+        ["serve_machines.chosen"] = By(
+            Actor.Admin(), new ServeMachines(new("address.number", IPNetwork.Parse("100.64.0.0/10"), IsChosen: true, HasSteps: false))),
+        ["serve_machines.undecided"] = By(Actor.Admin(), new ServeMachines(new("overlay", Range: null, IsChosen: false, HasSteps: true))),
         ["lift_removal.plain"] = By(Actor.Admin(), new LiftRemoval(new(300), Key(7))),
         ["revoke_join_key.plain"] = By(Actor.Admin(), new RevokeJoinKey(new(1), 7)),
         ["join_with_key.plain"] = Signed(Actor.ForNode(new(2)), new JoinWithKey(new(2), new(1), 7, Verifier(4).Mac)),

@@ -52,6 +52,11 @@ public sealed class GoldenTests
             .. GoldenStory.LogOfVersion8, Founding, .. GoldenStory.Enrolment, .. GoldenStory.RememberedMachines, .. GoldenStory.Removals,
             .. GoldenStory.KeptExpiries, .. GoldenStory.RegistryOwner, GoldenStory.Approval,
         ],
+        ["story.version15"] =
+        [
+            .. GoldenStory.LogOfVersion8, Founding, .. GoldenStory.Enrolment, .. GoldenStory.RememberedMachines, .. GoldenStory.Removals,
+            .. GoldenStory.KeptExpiries, .. GoldenStory.RegistryOwner, GoldenStory.Approval, .. GoldenStory.Machines,
+        ],
     };
 
     public static TheoryData<string> StoryNames => [.. Stories.Keys];
@@ -332,6 +337,15 @@ public sealed class GoldenTests
         var tables = SnapshotReader.Read(new MemoryStream(GoldenFile.Read("story.version14.approval.snapshot"))).Tables;
         Assert.True(tables.OnlyAwaitsApproval(new(1), new(13)));
         Assert.Equal(1, tables.Joins.KeylessPairs.Count);
+    }
+
+    [Fact]
+    public void The_story_of_version_15_has_every_record_of_machines()
+    {
+        var state = Play(Stories["story.version15"]);
+        var (machines, member) = (state.Tables.Machines, state.Members(new(1)).Single(one => one.Address.Node == new NodeId(15)));
+        Assert.Equal((3, 2, 2, 2), (machines.Seen.Count, machines.Claims.Count, machines.Names.Count, machines.Due.Count));
+        Assert.Equal(("b-b-s-laptop", "fd00::a:0:0:1:0", "böb@corp"), (member.Name, member.IpAddress, member.ExternalId));
     }
 
     [Fact]

@@ -127,6 +127,7 @@ internal sealed partial class MembershipModel
     private void RenewLease(ModelNode node)
     {
         if (Version >= 14) node.RenewedAt = Time;
+        if (HasMachines) node.SeenAt = Time;
         RestartLease(node);
     }
 
@@ -147,7 +148,7 @@ internal sealed partial class MembershipModel
         if (members.Count + nodes.Count == 0) return;
 
         Revision++;
-        foreach (var member in members.Where(member => !Leftovers.Remove(member)))
+        foreach (var member in members.Where(member => !RemoveLeftover(member)))
         {
             var network = Network(new(member.Network))!;
             if (network.Owner is { } owner && IsExpired(owner)) Expire(network, owner.Node);

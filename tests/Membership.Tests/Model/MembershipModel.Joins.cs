@@ -31,6 +31,7 @@ internal sealed partial class MembershipModel
         if (Fields(m.Network, m.Node) is not Code.Ok and var fault) return fault;
         if (ManagerGate(m.Network, m.Node) is not Code.Ok and var refusal) return refusal;
         if (m.Enrols && !IsAdmin) return Code.AdminRequired;
+        if (!IsExternalId(m.ExternalId)) return Code.ExternalIdInvalid;
         if (TimeLeft(m.Expiry) is not { } left || m.MemberLifetimeS > Limits.LifetimeMaxS) return Code.ExpiryInvalid;
         if (m.NodeLifetimeS > 0 && (m.NodeLifetimeS < Limits.EphemeralLifetimeMinS || m.NodeLifetimeS > Limits.LifetimeMaxS)) return Code.ExpiryInvalid;
         if (m.Tags.Length > Limits.TagsMax) return Code.TooManyTags;
@@ -81,6 +82,16 @@ internal sealed partial class MembershipModel
     private Code Enrol(EnrolNode m)
     {
         if (Fields(m.Network) is not Code.Ok and var fault) return fault;
+        if (m.HostName is not null && !IsHostName(m.HostName)) return Code.InvalidArgument;
+        if (EnrolMachine(m) is not Code.Ok and var refusal) return refusal;
+
+        if (HasMachines && IsAdmin) (_shownActor, _actorRole) = (Actor.ForKey(m.PublicKey), "key");
+        Claim(Node(_results.Node)!, m.HostName);
+        return Code.Ok;
+    }
+
+    private Code EnrolMachine(EnrolNode m)
+    {
         if (!IsAdmin && !(_actor.Kind == ActorKind.Key && _actor.PublicKey == m.PublicKey)) return Code.NotAuthorized;
         if (m.Verdict == Code.KeyInvalid) return Code.KeyInvalid;
         if (m.Verdict == Code.SignatureInvalid && IsAdmin) return Code.SignatureInvalid;
@@ -95,7 +106,12 @@ internal sealed partial class MembershipModel
         if (Version >= 14 && network.Removals.GetValueOrDefault(m.PublicKey)?.Cause == RemovalCause.Suspended) return RejectSuspended(m);
         if (network.IsFull) return Code.NetworkFull;
         if (node is not null && IsAtItsLimit(new(node.Id))) return Code.TooManyMemberships;
-        if (node is null)
+        if (node is not null)
+        {
+            // The new membership is named after the host name of this request.
+            Claim(node, m.HostName);
+        }
+        else
         {
             if (Register(new(m.PublicKey)) is not Code.Ok and var refusal) return refusal;
             node = Nodes[^1];
@@ -103,6 +119,8 @@ internal sealed partial class MembershipModel
             node.FixedEnd = new[] { ModelRemovals.Find(network, m.PublicKey, m.KeyId)?.NodeEnd, Kept.Find(node.Key, 0)?.End }.Min();
             Kept.Forget(node.Key, 0);
             if (node.FixedEnd is not null) Own("node.expiry_set", ("node_id", node.Id), ("expires_at", DateOf(node.FixedEnd)));
+            node.ExternalId = key.Made.ExternalId;
+            if (node.ExternalId != "") Own("identity.external_id_set", ("node_id", node.Id), ("external_id", node.ExternalId));
         }
 
         var isLimited = Kept.LimitOf(network, node)?.End < (EndByKey(network, key, node).End ?? long.MaxValue);

@@ -40,13 +40,17 @@ internal sealed partial class MembershipModel
         if (waits) BeginWait(network, network.Members[^1]);
         else Suspend(network, network.Members[^1], wasSuspended);
         RevokeTokensOf(node.Id);
+        if (key is { } admitting && HasMachines) NoteAdmittingKey(network.Members[^1], network.Keys[admitting].Made);
+        Activate(network, network.Members[^1]);
         if (Invites.Find(invite => invite.Network == network.Id && invite.Target == node.Id) is { } held) Drop(held, "joined");
         DropRequest(network, node.Id, "joined");
         return network.Members[^1];
     }
 
-    private ModelMember NewMember(uint node, Role role) =>
-        new() { Node = node, Role = role, JoinedAt = Time, TagsSetter = Recorded(SetterKind.Nobody), ExpirySetter = Recorded(SetterKind.Nobody) };
+    private ModelMember NewMember(uint node, Role role) => new()
+    {
+        Node = node, Role = role, JoinedAt = Time, JoinRevision = Revision, TagsSetter = Recorded(SetterKind.Nobody), ExpirySetter = Recorded(SetterKind.Nobody),
+    };
 
     private Code Leave(LeaveNetwork m)
     {

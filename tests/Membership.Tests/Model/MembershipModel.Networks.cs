@@ -44,6 +44,8 @@ internal sealed partial class MembershipModel
         Own(
             "network.created", ("network_id", created.Id), ("name", m.Name), ("join_rule", m.JoinRule),
             ("creator_node_id", m.Creator?.Value ?? 0), ("enterprise", m.Enterprise), ("managed", m.Rules is not null));
+        if (created.Owner is { } first && (Node(new(first.Node))!.HostName is not null || Numbers.Exists(held => held.Node == first.Node && IsUsable(held.Number))))
+            Activate(created, first);
         return Code.Ok;
     }
 
@@ -53,8 +55,7 @@ internal sealed partial class MembershipModel
         if (LastNetworkId < Limits.MaxNetworkId) return ++LastNetworkId;
         var freed = FreedNetworkIds.OrderBy(id => Leftovers.Any(member => member.Network == id)).First();
         FreedNetworkIds.Remove(freed);
-        Leftovers.RemoveAll(member => member.Network == freed);
-        EndValuesWithoutScope();
+        foreach (var left in Leftovers.FindAll(member => member.Network == freed)) RemoveLeftover(left);
         return freed;
     }
 
@@ -82,7 +83,7 @@ internal sealed partial class MembershipModel
         DropRequests(network, "network_deleted");
         Networks.Remove(network);
         KeptRecords = KeptRecords.RemoveAll(kept => kept.Network == network.Id);
-        if (Version >= 3) Leftovers.AddRange(network.Members.Select(member => new ModelLeftover(network.Id, member.Node, member.End)));
+        if (Version >= 3) Leftovers.AddRange(network.Members.Select(member => new ModelLeftover(network.Id, member.Node, member.End, member.JoinRevision)));
         FreedNetworkIds.Add(network.Id);
         return Code.Ok;
     }

@@ -46,6 +46,7 @@ internal sealed partial class MembershipModel
     {
         foreach (var network in Networks.Where(network => network.Member(node.Id) is not null).OrderBy(network => network.Id))
         {
+            RemoveLeftoversOf(node, below: network.Id);
             OwnEndingTags(network, node.Id, "network.left", ("node_id", node.Id), ("network_id", network.Id));
             TakeOut(network, node.Id, departure);
         }
@@ -56,8 +57,8 @@ internal sealed partial class MembershipModel
         if (HasGuests) Removals.EndNode(node, departure);
         else RememberPairs(node, departure.IsByCaller);
         if (Version >= 13) Kept.EndNode(node);
+        RemoveLeftoversOf(node, below: int.MaxValue);
         Nodes.Remove(node);
-        Leftovers.RemoveAll(member => member.Node == node.Id);
         EndValuesWithoutScope();
     }
 

@@ -27,7 +27,7 @@ internal sealed partial class MembershipModel
     private bool ArePeers(ModelNetwork network, uint one, uint other)
     {
         if (network.Member(one) is not { } first || network.Member(other) is not { } second) return false;
-        if (IsSuspended(network, one) || IsSuspended(network, other)) return false;
+        if (IsIsolated(network, first) || IsIsolated(network, second)) return false;
         return first.Tags.Append("*").Any(a => second.Tags.Append("*").Any(b => network.Pairs.Contains($"{a}:{b}") || network.Pairs.Contains($"{b}:{a}")));
     }
 
@@ -59,6 +59,7 @@ internal sealed partial class MembershipModel
         EndWait(network, member);
         member.IsSuspended = isSuspended;
         Own("member.suspension_set", ("network_id", network.Id), ("target_node_id", member.Node), ("suspended", isSuspended));
+        Activate(network, member);
     }
 
     private Code SuspendNode(SetNodeSuspended m)
@@ -67,8 +68,10 @@ internal sealed partial class MembershipModel
         if (!IsAdmin) return Code.AdminRequired;
         if (Node(m.Node) is not { } node) return Code.NodeNotFound;
 
-        if (node.IsSuspended != m.Suspended) Own("node.suspension_set", ("node_id", node.Id), ("suspended", m.Suspended));
+        if (node.IsSuspended == m.Suspended) return Code.Ok;
+        Own("node.suspension_set", ("node_id", node.Id), ("suspended", m.Suspended));
         node.IsSuspended = m.Suspended;
+        ActivateEverywhere(node);
         return Code.Ok;
     }
 
@@ -94,6 +97,7 @@ internal sealed partial class MembershipModel
         if (m.Scope.Node is null || m.Last < m.First) return Code.InvalidArgument;
         if (StoreGate(m.Scope, m.Name) is not Code.Ok and var refusal) return refusal;
         if (!RulesOf(m.Name).Unique) return Code.ValueNotUnique;
+        if (IsAddress(m.Scope, m.Name)) return AllocateAddress(m);
         if (Value(m.Scope, m.Name) is { } held)
         {
             _results = new(Number: NumberOf(held) ?? 0, Flag: true);
@@ -101,35 +105,46 @@ internal sealed partial class MembershipModel
         }
 
         var key = PoolOf(m.Scope, m.Name);
-        var pool = Pools.GetValueOrDefault(key);
         var taken = Values.Where(value => PoolOf(value.Scope, value.Name) == key).Select(NumberOf).ToList();
-        var size = m.Last - m.First + 1L;
-        var start = pool is null ? 0 : pool.Last >= m.First && pool.Last <= m.Last ? pool.Last - m.First + 1L : pool.Last;
-        var free = Enumerable.Range(0, (int)size).Select(i => (uint)(m.First + ((start + i) % size))).Where(number => !taken.Contains(number)).ToList();
-        if (free.Count == 0) return Code.RangeFull;
-
-        var released = pool?.Released ?? [];
-        var chosen = free.MinBy(number => released.IndexOf(number));
+        if (NextFree(Pools.GetValueOrDefault(key), m.First, m.Last, number => taken.Contains(number)) is not { } chosen) return Code.RangeFull;
         var stored = Set(new(m.Scope, m.Name, chosen.ToString(CultureInfo.InvariantCulture)), "allocate_value");
         if (stored != Code.Ok) return stored;
 
-        Pools = Pools.SetItem(key, new(chosen, released.Remove(chosen)));
+        NoteAllocation(key, chosen);
         _results = new(Number: chosen);
         return Code.Ok;
     }
 
+    /// <summary>Searches after the last allocated number, and takes a released one only if no other is free.</summary>
+    private static uint? NextFree(ModelPool? pool, uint first, uint last, Func<uint, bool> isTaken)
+    {
+        var size = last - first + 1L;
+        var start = pool is null ? 0 : pool.Last >= first && pool.Last <= last ? pool.Last - first + 1L : pool.Last;
+        var released = pool?.Released ?? [];
+        var free = Enumerable.Range(0, (int)Math.Min(size, int.MaxValue)).Select(i => (uint)(first + ((start + i) % size))).Where(number => !isTaken(number));
+        return free.Take(released.Count + 1).Select(number => (uint?)number).MinBy(number => released.IndexOf(number!.Value));
+    }
+
+    private void NoteAllocation((ushort Network, string Name) key, uint number) =>
+        Pools = Pools.SetItem(key, new(number, Pools.GetValueOrDefault(key)?.Released.Remove(number) ?? []));
+
+    /// <summary>Call it after the value is gone. An address is released with its last holder in the registry.</summary>
     private void Release(StoredValue value)
     {
-        var key = PoolOf(value.Scope, value.Name);
-        if (!RulesOf(value.Name).Unique || NumberOf(value) is not { } number || Pools.GetValueOrDefault(key) is not { } pool) return;
-        Pools = Pools.SetItem(key, pool with { Released = [.. pool.Released.Remove(number).Add(number).TakeLast(16)] });
+        if (!RulesOf(value.Name).Unique || NumberOf(value) is not { } number) return;
+        if (IsAddress(value.Scope, value.Name) && !Numbers.Exists(held => held.Number == number)) Release(AddressPool, number);
+        Release(PoolOf(value.Scope, value.Name), number);
+    }
+
+    private void Release((ushort Network, string Name) key, uint number)
+    {
+        if (Pools.GetValueOrDefault(key) is { } pool) Pools = Pools.SetItem(key, pool with { Released = [.. pool.Released.Remove(number).Add(number).TakeLast(16)] });
     }
 
     private static (ushort Network, string Name) PoolOf(Scope scope, string name) => (Circle(scope)?.Value ?? 0, name);
 
-    private static uint? NumberOf(StoredValue value)
-    {
-        var text = Encoding.UTF8.GetString(value.Content.Bytes.Span);
-        return uint.TryParse(text, CultureInfo.InvariantCulture, out var number) && number.ToString(CultureInfo.InvariantCulture) == text ? number : null;
-    }
+    private static uint? NumberOf(StoredValue value) => NumberOf(Encoding.UTF8.GetString(value.Content.Bytes.Span));
+
+    private static uint? NumberOf(string text) =>
+        uint.TryParse(text, CultureInfo.InvariantCulture, out var number) && number.ToString(CultureInfo.InvariantCulture) == text ? number : null;
 }

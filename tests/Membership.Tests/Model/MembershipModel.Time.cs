@@ -23,6 +23,7 @@ internal sealed partial class MembershipModel
         if (Version < 12 && version >= 12) new ModelMigration(this).Run();
         if (Version < 13 && version >= 13) Kept.CopyFromRemovals();
         if (Version < 14 && version >= 14) HandOwnerlessNetworksToRegistry();
+        if (Version < 15 && version >= 15) MigrateMachines();
         Version = version;
         NoteChanges();
     }
@@ -56,6 +57,7 @@ internal sealed partial class MembershipModel
         if (HasDates) MoveLeases(_leaderTime - Time, after: -1);
         Time = _leaderTime;
         foreach (var node in Nodes.Where(node => node.RenewedAt > Time)) node.RenewedAt = null;
+        ForgetLaterSightings();
         SessionFloorTime = Math.Max(SessionFloorTime, SessionTime);
     }
 

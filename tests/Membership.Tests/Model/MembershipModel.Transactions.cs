@@ -8,6 +8,8 @@ internal sealed partial class MembershipModel
     {
         UnknownMutation => Code.UnknownCommand,
         MalformedMutation or DeclareValue { Declaration.Writers: ValueAccess.Viewers } => Code.InvalidArgument,
+        SetAddressRange m when !IsUsable(m.Range) => Code.InvalidArgument,
+        ServeMachines m when !IsUsable(m.Settings.Range) => Code.InvalidArgument,
         RunTransaction transaction => transaction.Steps
             .Select(step => step.Mutation is RunTransaction ? Code.InvalidArgument : Decoding(step.Mutation)).FirstOrDefault(code => code != Code.Ok),
         _ => Code.Ok,
@@ -18,13 +20,13 @@ internal sealed partial class MembershipModel
     {
         var saved = (
             Revision, LastNodeId, LastNetworkId, Nodes.ConvertAll(node => node.Copy()), Networks.ConvertAll(network => network.Copy()), Invites.ToList(),
-            FreedNetworkIds.ToList(), Declarations.ToList(), Values.ToList(), Leftovers.ToList(), _changes, SigningKey, RenewalWait, Pools, KeptRecords);
+            FreedNetworkIds.ToList(), Declarations.ToList(), Values.ToList(), Leftovers.ToList(), _changes, SigningKey, RenewalWait, Pools, KeptRecords, Hosts);
         return () => (
             Revision, LastNodeId, LastNetworkId, Nodes, Networks, Invites,
-            FreedNetworkIds, Declarations, Values, Leftovers, _changes, SigningKey, RenewalWait, Pools, KeptRecords) = saved;
+            FreedNetworkIds, Declarations, Values, Leftovers, _changes, SigningKey, RenewalWait, Pools, KeptRecords, Hosts) = saved;
     }
 
-    private Outcome Transact(RunTransaction m, List<(string Role, string Text)> events)
+    private Outcome Transact(RunTransaction m, List<(Actor Actor, string Role, string Text)> events)
     {
         foreach (var (i, condition) in m.Conditions.Index())
         {

@@ -23,14 +23,21 @@ internal sealed partial class MembershipModel
         if (!IsValueName(rules.Name)) return Code.ValueNameInvalid;
         if (rules.MaxBytes > Limits.ValueBytesMax) return Code.ValueTooLarge;
         var old = RulesOf(rules.Name);
+        if (!rules.Unique && Range is not null && rules.Name == Hosts!.ValueName) return Code.ValueNameInUse;
         if (old.Unique != rules.Unique && Values.Any(value => value.Name == rules.Name && (Version < 9 || Absence(value.Scope) == Code.Ok))) return Code.ValueNameInUse;
         var isDefault = rules == new ValueDeclaration(rules.Name);
-        if (!isDefault && Declarations.Count(other => other.Name != rules.Name) >= Limits.DeclarationsMax) return Code.TooManyValues;
+        if (!isDefault && !Declarations.Contains(old) && Declarations.Count >= Limits.DeclarationsMax) return Code.TooManyValues;
 
         if (old == rules) return Code.Ok;
         if (old.Unique != rules.Unique) Values.RemoveAll(value => value.Name == rules.Name);
-        Declarations.Remove(old);
-        if (!isDefault) Declarations.Add(rules);
+        SetRules(rules);
+        return Code.Ok;
+    }
+
+    private void SetRules(ValueDeclaration rules)
+    {
+        Declarations.RemoveAll(other => other.Name == rules.Name);
+        if (rules != new ValueDeclaration(rules.Name)) Declarations.Add(rules);
         List<(string, object)> attributes =
         [
             ("name", rules.Name), ("unique", rules.Unique), ("readers", rules.Readers.ToText()), ("writers", rules.Writers.ToText()),
@@ -38,7 +45,6 @@ internal sealed partial class MembershipModel
         ];
         if (rules.Scopes != ScopeKinds.Any) attributes.Add(("scopes", rules.Scopes.ToTexts()));
         Own("value.declared", [.. attributes]);
-        return Code.Ok;
     }
 
     private Code Set(SetValue m, string command = "set_value")
@@ -51,12 +57,17 @@ internal sealed partial class MembershipModel
         if (!Enum.IsDefined(kind) || (kind == ValueKind.Text && !Utf8.IsValid(bytes.Span))) return Code.ValueInvalid;
         if (kind == ValueKind.Json && (m.Verdict == Code.ValueInvalid || rules.Unique)) return Code.ValueInvalid;
 
-        var (old, added) = (Value(m.Scope, m.Name), new StoredValue(m.Scope, m.Name, m.Content, Revision));
-        _results = new(Flag: old is not null);
-        if (old?.Content == m.Content) return Code.Ok;
+        _results = new(Flag: Value(m.Scope, m.Name) is not null);
+        return IsAddress(m.Scope, m.Name) ? SetAddress(m) : Store(m.Scope, m.Name, m.Content, command);
+    }
+
+    private Code Store(Scope scope, string name, ValueContent content, string command)
+    {
+        var (old, added) = (Value(scope, name), new StoredValue(scope, name, content, Revision));
+        if (old?.Content == content) return Code.Ok;
         var others = Values.FindAll(value => value != old);
-        if (rules.Unique && others.Any(other => Collide(other, added))) return Code.ValueTaken;
-        if (!m.Scope.IsCluster && others.Count(other => other.Scope == m.Scope) >= Limits.ScopeValuesMax) return Code.TooManyValues;
+        if (RulesOf(name).Unique && others.Any(other => Collide(other, added))) return Code.ValueTaken;
+        if (!scope.IsCluster && others.Count(other => other.Scope == scope) >= Limits.ScopeValuesMax) return Code.TooManyValues;
         if (others.Append(added).Sum(value => value.Name.Length + value.Content.Bytes.Length + 128) > Limits.ValuesBytesMax) return Code.ValuesFull;
 
         Values = [.. others, added];
@@ -112,7 +123,7 @@ internal sealed partial class MembershipModel
         ({ } id, { } holder) when Network(id) is { } network && network.Member(holder.Value) is not null => ArePeers(network, _actor.Node.Value, holder.Value),
 
         // A member that sees all others may also learn that a node is not a member.
-        ({ } id, { } holder) => ActorAsMember(id) is { } member && !IsSuspended(null, holder.Value)
+        ({ } id, { } holder) => ActorAsMember(id) is { } member && !AwaitsSteps(member) && !IsSuspended(null, holder.Value)
             && member.Tags.Append("*").Any(tag => Network(id)!.Pairs.Contains($"*:{tag}")),
         ({ } id, null) => ActorAsMember(id) is not null,
         (null, { } holder) => Networks.Exists(network => ArePeers(network, _actor.Node.Value, holder.Value)),
@@ -163,26 +174,48 @@ internal sealed partial class MembershipModel
     private void OwnOfValue(string action, string command, StoredValue value)
     {
         if (RulesOf(value.Name).Quiet && !_isAudited) return;
-        List<(string, object)> attributes = [("name", value.Name)];
-        if (value.Scope.Network is { } network) attributes.Add(("network_id", network));
-        if (value.Scope.Node is { } node) attributes.Add(("node_id", node));
-        if (!RulesOf(value.Name).Quiet) Own(action, [.. attributes]);
-        else Own("request.recorded", [.. attributes, ("command", command)]);
+        if (!RulesOf(value.Name).Quiet) Own(action, [.. AttributesOf(value)]);
+        else Own("request.recorded", [.. AttributesOf(value), ("command", command)]);
+    }
+
+    private static IEnumerable<(string, object)> AttributesOf(StoredValue value)
+    {
+        yield return ("name", value.Name);
+        if (value.Scope.Network is { } network) yield return ("network_id", network);
+        if (value.Scope.Node is { } node) yield return ("node_id", node);
     }
 
     private void RemoveLeftovers()
     {
-        Leftovers = [.. Leftovers.OrderBy(member => member.Network).Skip(Limits.DeletedMembersMax)];
-        EndValuesWithoutScope();
+        foreach (var left in Leftovers.OrderBy(member => member.Network).Take(Limits.DeletedMembersMax).ToList()) RemoveLeftover(left);
     }
+
+    private void RemoveLeftoversOf(ModelNode node, int below)
+    {
+        foreach (var left in Leftovers.FindAll(member => member.Node == node.Id && member.Network < below).OrderBy(member => member.Network))
+            RemoveLeftover(left);
+    }
+
+    // All networks share the pool of addresses, which remembers the order of their release.
+    private bool RemoveLeftover(ModelLeftover member)
+    {
+        if (!Leftovers.Remove(member)) return false;
+        EndValuesWithoutScope();
+        return true;
+    }
+
+    private ModelLeftover? LeftoverOf(ushort network, uint node) => Leftovers.Find(left => (left.Network, left.Node) == (network, node));
 
     private void EndValuesWithoutScope()
     {
         Pools = Pools.RemoveRange(Pools.Keys.Where(pool => pool.Network != 0 && Network(new(pool.Network)) is null));
-        Values.FindAll(HasEnded).ForEach(Release);
-        Values.RemoveAll(HasEnded);
+        foreach (var value in Values.FindAll(HasEnded))
+        {
+            Values.Remove(value);
+            Release(value);
+        }
 
         bool HasEnded(StoredValue value) => Absence(value.Scope) != Code.Ok
-            && !(value.Scope is ({ } network, { } node) && Leftovers.Exists(left => (left.Network, left.Node) == (network.Value, node.Value)));
+            && !(value.Scope is ({ } network, { } node) && LeftoverOf(network.Value, node.Value) is not null);
     }
 }

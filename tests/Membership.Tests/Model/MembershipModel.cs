@@ -11,6 +11,7 @@ internal sealed partial class MembershipModel(Limits limits)
     private Actor _actor;
     private bool _isAudited;
     private string _actorRole = "";
+    private Actor _shownActor;
     private MutationResults _results;
     private MutationResults _refusal;
     private PublicKey? _suspendedMachine;
@@ -126,7 +127,7 @@ internal sealed partial class MembershipModel(Limits limits)
         _actor = proposal.Actor;
         _suspendedMachine = null;
         _isAudited = Version >= 11 && (proposal.Mutation.AuditReason ?? proposal.Mutation.OnBehalfOf) is not null;
-        var events = new List<(string Role, string Text)>();
+        var events = new List<(Actor Actor, string Role, string Text)>();
         var outcome = DecodingNow(proposal.Mutation) is not Code.Ok and var fault ? new(fault, Revision)
             : proposal.Mutation.AuditReason is { } reason && !IsDescription(reason) ? new(Code.InvalidArgument, Revision)
             : proposal.Mutation.OnBehalfOf is { } person && !IsDescription(person) ? new(Code.InvalidArgument, Revision)
@@ -135,10 +136,11 @@ internal sealed partial class MembershipModel(Limits limits)
         if (Nodes.Find(node => node.Key == _suspendedMachine) is { } suspended) RenewLease(suspended);
         if (!outcome.IsOk) return outcome;
 
-        if (_isAudited && events.Count == 0) events.Add((proposal.Mutation is RunTransaction ? RoleOfKind : _actorRole, RecordOf(proposal.Mutation, outcome)));
+        if (proposal.Mutation is RunTransaction) (_shownActor, _actorRole) = (_actor, RoleOfKind);
+        if (_isAudited && events.Count == 0) events.Add((_shownActor, _actorRole, RecordOf(proposal.Mutation, outcome)));
         var (ofReason, ofPerson) = (proposal.Mutation.AuditReason, proposal.Mutation.OnBehalfOf);
-        foreach (var (role, text) in events)
-            Events.Add(new(Revision, Time, _actor.ToString(), role, ShownId(proposal), text) { Reason = ofReason, Person = ofPerson, IsAudited = _isAudited });
+        foreach (var (actor, role, text) in events)
+            Events.Add(new(Revision, Time, actor.ToString(), role, ShownId(proposal), text) { Reason = ofReason, Person = ofPerson, IsAudited = _isAudited });
         return outcome;
     }
 
@@ -165,6 +167,8 @@ internal sealed partial class MembershipModel(Limits limits)
         { Kind: >= MutationKind.SetMember } when Version < 7 => Code.UnknownCommand,
         EnrolNode when Version < 10 => Code.UnknownCommand,
         LiftRemoval or SetPeerRules or SetMemberSuspended or SetNodeSuspended or AllocateValue when Version < 12 => Code.UnknownCommand,
+        { Kind: >= MutationKind.SetAddressRange } when Version < 15 => Code.UnknownCommand,
+        CreateJoinKey { ExternalId: not "" } or EnrolNode { HostName: not null } when Version < 15 => Code.InvalidArgument,
         CreateNetwork { Creator: null } or TransferOwnership { ToRegistry: true } when Version < 14 => Code.InvalidArgument,
         DeregisterNode { AllowReturn: true } when Version < 12 => Code.InvalidArgument,
         RegisterNode { RequireNew: true } when Version < 11 => Code.InvalidArgument,
@@ -179,16 +183,16 @@ internal sealed partial class MembershipModel(Limits limits)
     };
 
     /// <summary>Applies a command or a step of a transaction, and adds its events with the role of the actor.</summary>
-    private Outcome Run(Mutation mutation, List<(string Role, string Text)> events)
+    private Outcome Run(Mutation mutation, List<(Actor Actor, string Role, string Text)> events)
     {
-        _actorRole = RoleOfKind;
+        (_shownActor, _actorRole) = (_actor, RoleOfKind);
         _results = default;
         _refusal = default;
 
         var code = IsRefusedAsSuspended(mutation) ? FaultOfFields(mutation) ?? Code.Suspended : Row(mutation);
         var texts = TakeEvents();
         if (code != Code.Ok) return new(code, Revision, _refusal);
-        events.AddRange(texts.Select(text => (_actorRole, text)));
+        events.AddRange(texts.Select(text => (_shownActor, _actorRole, text)));
         EndValuesWithoutScope();
         NoteChanges();
         return new(code, Revision, _results);
@@ -263,6 +267,12 @@ internal sealed partial class MembershipModel(Limits limits)
         SetMemberSuspended m => SuspendMember(m),
         SetNodeSuspended m => SuspendNode(m),
         AllocateValue m => Allocate(m),
+        SetAddressRange m => SetRange(m),
+        ApproveMember m => Approve(m),
+        RenameMember m => Rename(m),
+        ClaimHostName m => Claim(m),
+        FinishEnrolment m => Finish(m),
+        ServeMachines m => Serve(m),
         RequestJoin m => Ask(m),
         DecideJoinRequest m => DecideRequest(m),
         WithdrawJoinRequest m => Withdraw(m),

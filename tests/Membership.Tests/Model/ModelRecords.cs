@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Net;
 
 namespace Membership.Tests.Model;
 
@@ -18,6 +19,11 @@ internal sealed class ModelNode
     public long? RenewedEnd { get; set; }
 
     public long? RenewedAt { get; set; }
+
+    /// <summary>Since state version 15: the last renewal, with or without a lease.</summary>
+    public long? SeenAt { get; set; }
+
+    public string? HostName { get; set; }
 
     public uint LifetimeS { get; set; }
 
@@ -48,6 +54,9 @@ internal sealed class ModelMember
     public required uint Node { get; init; }
     public required Role Role { get; set; }
     public required long JoinedAt { get; init; }
+    public required ulong JoinRevision { get; init; }
+    public string? Name { get; set; }
+    public ModelEnrolment? Enrolment { get; set; }
     public List<string> Tags { get; set; } = [];
     public bool IsSuspended { get; set; }
     public bool AwaitsApproval { get; set; }
@@ -148,7 +157,26 @@ internal sealed record ModelDeparture(RemovalCause Cause = RemovalCause.None, bo
 
 internal sealed record ModelPool(uint Last, ImmutableList<uint> Released);
 
-internal sealed record ModelLeftover(ushort Network, uint Node, long? End);
+internal sealed record ModelLeftover(ushort Network, uint Node, long? End, ulong JoinRevision = 0);
+
+/// <summary>What the hosts of the machine routes have agreed on, or an admin has set.</summary>
+internal sealed record ModelHosts(string ValueName)
+{
+    public IPNetwork? Range { get; init; }
+
+    public bool IsChosen { get; init; }
+
+    public bool HasSteps { get; init; }
+}
+
+/// <summary>The join key of a member that waits for approval or for the hosts' enrolment steps.</summary>
+internal sealed record ModelEnrolment(uint KeyId, string Label)
+{
+    /// <summary>True once the member has been active, so that only the steps are missing.</summary>
+    public bool IsDue { get; init; }
+
+    public bool IsFromUpgrade { get; init; }
+}
 
 internal sealed record ModelOutcome(Fingerprint Content, Outcome Outcome)
 {

@@ -23,7 +23,7 @@ internal static class SpecPairs
     public static IReadOnlyList<(string Row, string Outcome)> Required { get; } =
     [
         .. MutationTable.Rows.SelectMany(RequiredOf),
-        .. Row("event", "", [.. CommandCatalogue.All.SelectMany(entry => entry.Events).Select(row => row.Key).Union(SharedEffects.EventsOfAnyMutation)]),
+        .. Row("event", "", [.. EventsOfCommands.Union(SharedEffects.EventsOfAnyMutation)]),
 
         // Only the sweep yields this event.
         ("event", EventRow.KeyOf("node.deregistered", "expired")),
@@ -60,6 +60,9 @@ internal static class SpecPairs
 
     /// <summary>The pairs that a log may have. Those beyond <see cref="Required"/> are rare in logs, so the scenarios must show them.</summary>
     public static IReadOnlySet<(string Row, string Outcome)> Possible { get; } = Required.Concat(MutationTable.Rows.SelectMany(PossibleOf)).ToHashSet();
+
+    private static IEnumerable<string> EventsOfCommands =>
+        MutationTable.Rows.SelectMany(mutation => CommandCatalogue.Of(mutation.Name).Events).Select(row => row.Key);
 
     private static IEnumerable<(string, string)> RequiredOf(MutationRow mutation)
     {

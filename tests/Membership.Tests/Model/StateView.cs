@@ -18,6 +18,7 @@ internal static class StateView
         view.Add($"version {model.Version} session time {model.SessionTime} time floor {model.TimeFloor}");
         view.Add(("running time and signing key", model.RunningTime, model.RenewalWait, model.SigningKey));
         view.Add($"freed {string.Join(',', model.FreedNetworkIds)}");
+        view.Add(("machines", model.Hosts, model.UnseenFrom));
         foreach (var network in model.Networks.OrderBy(network => network.Id))
         {
             view.AddNetwork(
@@ -33,7 +34,8 @@ internal static class StateView
             {
                 var key = new JoinKeyRow(
                     made.Verifier, made.Label, new(creator), 0, 0, end ?? ExpiryTables.Never, made.Uses, used, [.. tags], made.MemberLifetimeS);
-                view.AddJoinKey(id, key with { Enrols = made.Enrols, RequiresApproval = made.RequiresApproval, NodeLifetimeS = made.NodeLifetimeS });
+                key = key with { Enrols = made.Enrols, RequiresApproval = made.RequiresApproval, NodeLifetimeS = made.NodeLifetimeS };
+                view.AddJoinKey(id, key with { ExternalId = made.ExternalId });
                 foreach (var (pair, removed) in network.Keys[id].RemovedPairs) view.Add(("removed pair", pair, removed.End, removed.Revision));
             }
 
@@ -44,6 +46,7 @@ internal static class StateView
                 view.AddMember(member.Node, member.Role, member.JoinedAt, member.Tags, member.End ?? ExpiryTables.Never);
                 view.Add(("set by", member.TagsSetter, member.ExpirySetter, member.ImposedEnd, member.IsSuspended));
                 view.Add(("awaits approval", member.AwaitsApproval));
+                view.Add(("name and enrolment", member.Name, member.Enrolment));
                 view.AddChange(model.UnchangedSince(Scope.Of(new(network.Id), new(member.Node))));
             }
         }
@@ -53,6 +56,7 @@ internal static class StateView
             view.AddNode(node.Id, node.Key, node.KeyVersion, node.ExternalId, node.TaskExec, node.RegisteredAt, node.FormerKeys);
             foreach (var used in node.UsedKeys) view.Add(new UsedJoinKey(new(new(used.Network), used.Id), used.Enrols, used.End ?? ExpiryTables.Never));
             view.Add((node.LifetimeSetter, node.IsSuspended));
+            view.Add(("host name and last seen", node.HostName, model.Version >= 15 ? node.SeenAt : node.RenewedAt));
             var expiry = new StoredNodeExpiry(node.FixedEnd ?? ExpiryTables.Never, node.LifetimeS, node.RenewedEnd ?? ExpiryTables.Never);
             view.Add(expiry with { LifetimeMaxS = node.LifetimeMaxS, RenewedAt = node.RenewedAt ?? 0 });
             view.AddChange(model.UnchangedSince(new NodeId(node.Id)));
@@ -92,6 +96,7 @@ internal static class StateView
         view.Add($"version {header.StateVersion} session time {header.SessionTime} time floor {header.TimeFloor}");
         view.Add(("running time and signing key", header.RunningTime, header.RenewalWait, (header.SigningKey, header.FormerSigningKeyUntil)));
         view.Add($"freed {string.Join(',', Values(t.FreedIds))}");
+        view.Add(("machines", ToModel(t.Machines.Settings), t.Machines.Seen.TryGetValue(NodeId.Nobody, out var unseenFrom) ? unseenFrom : (long?)null));
         foreach (var (id, network) in t.Networks) AddNetwork(view, t, id, network, header.ChangesKnownSince);
         foreach (var (id, node) in t.Nodes)
         {
@@ -101,6 +106,7 @@ internal static class StateView
             view.AddNode(id.Value, node.PublicKey, node.KeyVersion, node.ExternalId, node.TaskExec, node.RegisteredAt, former);
             foreach (var used in node.UsedJoinKeys) view.Add(used);
             view.Add((node.LifetimeSetter, t.IsSuspended(id)));
+            view.Add(("host name and last seen", t.Machines.Claims.GetValueOrDefault(id), state.LastSeen(id)));
             view.Add(t.Ends.Nodes.TryGetValue(id, out var end) ? end : StoredNodeExpiry.None);
             view.AddChange(Math.Max(node.ChangedAt, header.ChangesKnownSince));
         }
@@ -168,6 +174,7 @@ internal static class StateView
             view.AddMember(node.Value, member.Role, member.JoinedAt, member.Tags, t.Ends.OwnEndOf(id, node));
             view.Add(("set by", member.TagsSetter, member.ExpirySetter, EndOrNull(t.Ends.ImposedEndOf(id, node)), t.Suspensions.ContainsKey(new(node, id))));
             view.Add(("awaits approval", member.AwaitsApproval));
+            view.Add(("name and enrolment", t.Machines.Names.GetValueOrDefault(new(node, id)), ToModel(t.Machines.Pending.GetValueOrDefault(new(node, id)))));
             view.AddChange(Math.Max(Math.Max(member.JoinRevision, member.ChangedAt), knownSince));
         }
     }
@@ -179,6 +186,12 @@ internal static class StateView
             MemberEndSetter = removal.MemberEndSetter,
             NodeEnd = EndOrNull(removal.NodeEnd),
         };
+
+    private static ModelHosts? ToModel(MachineSettings? settings) =>
+        settings is null ? null : new(settings.ValueName) { Range = settings.Range, IsChosen = settings.IsChosen, HasSteps = settings.HasSteps };
+
+    private static ModelEnrolment? ToModel(PendingEnrolment? pending) =>
+        pending is null ? null : new(pending.Key.KeyId, pending.Key.Label) { IsDue = pending.IsDue, IsFromUpgrade = pending.IsFromUpgrade };
 
     private static long? EndOrNull(long end) => end == ExpiryTables.Never ? null : end;
 
@@ -215,7 +228,7 @@ internal static class StateView
 
         public void AddJoinKey(uint id, JoinKeyRow key) => Add((
             "join key", id, key.Verifier, key.Label, key.Creator, key.End, key.UsesMax, key.Used, string.Join(',', key.Tags), key.MemberLifetimeS, key.Enrols,
-            key.NodeLifetimeS, key.RequiresApproval));
+            key.NodeLifetimeS, key.RequiresApproval, key.ExternalId));
 
         public void AddRemoval(PublicKey pair, ModelRemoval removal) => Add(("removal", pair, removal with { Keys = [] }, string.Join(',', removal.Keys)));
 

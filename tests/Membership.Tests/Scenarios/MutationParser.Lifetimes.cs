@@ -20,11 +20,15 @@ internal sealed partial class MutationParser
             Enrols = a.Flag("enrols"),
             RequiresApproval = a.Flag("requires_approval"),
             NodeLifetimeS = Seconds(a.Named("node_lifetime") ?? "0s"),
+            ExternalId = a.Named("external_id") ?? "",
             Node = Claimed(a),
         },
         MutationKind.RevokeJoinKey => new RevokeJoinKey(Network(a), KeyId(a), Claimed(a)),
         MutationKind.JoinWithKey => new JoinWithKey(Node(a), Network(a), KeyId(a), Secret(a)),
-        MutationKind.EnrolNode => new EnrolNode(names.Key(a.Next("the key")), Network(a), KeyId(a), Secret(a), Verdict(a)),
+        MutationKind.EnrolNode => new EnrolNode(names.Key(a.Next("the key")), Network(a), KeyId(a), Secret(a), Verdict(a))
+        {
+            HostName = a.Named("host_name"),
+        },
         MutationKind.LiftRemoval => new LiftRemoval(Network(a), names.Key(a.Next("the key"))),
         MutationKind.RequestJoin => new RequestJoin(Node(a), Network(a)),
         MutationKind.DecideJoinRequest => new DecideJoinRequest(Network(a), Node(a), a.Choice("approve", "decline"), Claimed(a)),
@@ -34,7 +38,7 @@ internal sealed partial class MutationParser
         MutationKind.SetMemberSuspended => new SetMemberSuspended(Network(a), Node(a), a.Choice("on", "off"), Claimed(a)),
         MutationKind.SetNodeSuspended => new SetNodeSuspended(Node(a), a.Choice("on", "off")),
         MutationKind.AllocateValue => new AllocateValue(ParseScope(a), a.Next("the name"), a.Number<uint>("first") ?? 0, a.Number<uint>("last") ?? 0),
-        _ => throw new ScenarioException($"the scenarios do not know {kind} yet: add it here"),
+        _ => ParseOfMachines(kind, a),
     };
 
     private static Role RoleNamed(string text) => Enum.GetValues<Role>().FirstOrDefault(role => role.ToText() == text);

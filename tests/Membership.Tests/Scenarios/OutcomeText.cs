@@ -82,6 +82,7 @@ internal sealed class OutcomeText(ScenarioNames names)
         MutationKind.SetValue or MutationKind.RemoveValue or MutationKind.RequestJoin or MutationKind.LiftRemoval =>
             $" existing={(r.Flag ? "true" : "false")}",
         MutationKind.AllocateValue => string.Create(CultureInfo.InvariantCulture, $" number={r.Number} existing={(r.Flag ? "true" : "false")}"),
+        MutationKind.SetAddressRange => string.Create(CultureInfo.InvariantCulture, $" moved={r.Number}"),
         MutationKind.InviteToNetwork => r.Flag ? " status=already_invited" : "",
         MutationKind.SetMember => $" role={r.Role.ToText()} existing={(r.Flag ? "true" : "false")}",
         MutationKind.SetMemberExpiry or MutationKind.SetNodeExpiry or MutationKind.SetNodeEphemeral or MutationKind.RenewNode => $" expires_at={End(r.Number)}",

@@ -194,7 +194,8 @@ internal sealed class ScenarioRunner
     private IEnumerable<string> Show(Arguments a)
     {
         var text = new StateText(_names);
-        var what = a.Next("a network, 'node', 'removals', 'setters', 'values', 'sessions' or 'counters'");
+        var machines = new MachineText(_names, _cluster.State);
+        var what = a.Next("a network, 'node', 'removals', 'setters', 'machines', 'range', 'peers', 'values', 'sessions' or 'counters'");
         var shown = what switch
         {
             "sessions" => text.Sessions(_cluster.State),
@@ -203,6 +204,9 @@ internal sealed class ScenarioRunner
             "node" => text.Node(_cluster.State, _names.Node(a.Next("the node"))),
             "removals" => text.Removals(_cluster.State, _names.Network(a.Next("the network"))),
             "setters" => text.Setters(_cluster.State, _names.Network(a.Next("the network"))),
+            "machines" => machines.Members(a),
+            "range" => machines.Range(),
+            "peers" => machines.Peers(_names.Node(a.Next("the node"))),
             _ => text.Network(_cluster.State, _names.Network(what)),
         };
         return shown.DefaultIfEmpty("nothing");

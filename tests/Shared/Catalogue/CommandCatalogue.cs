@@ -14,6 +14,7 @@ internal static class CommandCatalogue
         ("Invites", InviteCatalogue.Entries),
         ("Expiry", ExpiryCatalogue.Entries),
         ("Join keys and removals", JoinKeyCatalogue.Entries),
+        ("Machines", MachineCatalogue.Entries),
         ("Join requests", JoinRequestCatalogue.Entries),
         ("Values", ValueCatalogue.Entries),
         ("Transactions", TransactionCatalogue.Entries),
@@ -25,6 +26,6 @@ internal static class CommandCatalogue
 
     public static IEnumerable<CommandEntry> All => Subjects.SelectMany(subject => subject.Entries);
 
-    public static CommandEntry Of(string command) => All.SingleOrDefault(entry => entry.Name == command)
+    public static CommandEntry Of(string command) => All.Concat(MachineCatalogue.OfHosts).SingleOrDefault(entry => entry.Name == command)
         ?? throw new InvalidOperationException($"{command} has no entry in tests/Shared/Catalogue.");
 }

@@ -94,8 +94,8 @@ internal static class ExpiryCatalogue
             WhenFull = null,
             Effects = """
                 - The [lease](../time.md#leases) now expires one lifetime from this renewal. The node's fixed expiry is unaffected.
-                - The time of the renewal is recorded in the node's `renewed_at`.
-                - For a node without a lease, the command succeeds and changes nothing.
+                - The time of the renewal is recorded in the node's `last_seen`, and for an ephemeral node also in `renewed_at`.
+                - For a node without a lease, the command succeeds and changes only `last_seen`.
                 """,
             MayYieldNoEvent = true,
             Answer = new() { ["expires_at"] = EndOfNode },

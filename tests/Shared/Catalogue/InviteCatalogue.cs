@@ -87,6 +87,7 @@ internal static class InviteCatalogue
                 new("invite.responded", "Always."),
                 new("network.joined", "The node accepts."),
                 SuspendedAgain,
+                .. Activation,
                 RequestEndsByJoining,
                 InheritedExpiry,
             ],

@@ -60,6 +60,7 @@ internal static class JoinRequestCatalogue
                 new("join_request.removed", "The caller declines.", "declined"),
                 new("network.joined", "The caller approves."),
                 SuspendedAgain,
+                .. Activation,
                 InheritedExpiry,
                 InviteEndsByJoining,
             ],

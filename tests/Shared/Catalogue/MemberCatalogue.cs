@@ -39,7 +39,7 @@ internal static class MemberCatalogue
                 - If the join token is replaced after the replica has verified it, the proposal gets `stale_credential` so that the replica can
                   [retry it](../retries.md#order-of-checks). A `join_token_invalid` would instead be stored as the request's outcome.
                 """,
-            Events = [new("network.joined", "Always."), SuspendedAgain, InheritedExpiry],
+            Events = [new("network.joined", "Always."), SuspendedAgain, .. Activation, InheritedExpiry],
             Answer = new() { ["expires_at"] = "The expiry inherited from a guest, in Unix seconds." },
         },
         new("leave_network")
@@ -201,6 +201,7 @@ internal static class MemberCatalogue
             [
                 new("network.joined", "The node was not a member."),
                 SuspendedAgain,
+                .. Activation,
                 RequestEndsByJoining,
                 new("network.ownership_transferred", "The member replaces the owner. `old_owner` is 0 for the registry."),
                 new("member.promoted", "The member becomes an admin."),
@@ -227,6 +228,11 @@ internal static class MemberCatalogue
                 ["external_id"] = "For the backbone: finds the nodes with this external id. Null or an empty string gets `invalid_argument`.",
                 ["exact"] = "False to ignore ASCII case in `external_id`. The default is true.",
                 ["lease_overdue"] = "True to select the nodes that have not renewed their lease for half its lifetime. Only in the backbone.",
+                ["target_node_id"] = "Selects only this node.",
+                ["name"] = "Selects the member with this name, ignoring ASCII case. For the backbone: every node that has it in some network.",
+                ["ip_address"] = "Selects the member with this IP address. For the backbone: every node that has it in some network.",
+                ["not_seen_since"] = "Selects the nodes that were last seen before this time, in Unix seconds. A node that was never seen counts from its "
+                    + "registration, or from the upgrade to state version 15 if that was later.",
             },
             Rejections =
             [
@@ -236,6 +242,9 @@ internal static class MemberCatalogue
                 HiddenNetwork,
                 ListTooLarge,
             ],
+            Effects = """
+                - A node must match all selectors. A name, an address or a last seen time that the caller may not see matches nothing.
+                """,
             Answer = new()
             {
                 ["nodes"] = "The members in join order. For the backbone: all nodes, ordered by id.",
@@ -246,8 +255,17 @@ internal static class MemberCatalogue
                 ["nodes[].temporary"] = "True if the membership has an expiry of its own.",
                 ["nodes[].suspended"] = "True if the membership or its node is suspended.",
                 ["nodes[].node_suspended"] = "True if the node is suspended in all its networks.",
-                ["nodes[].public_key"] = "The key of the node. Present for the backbone if the request has `details`, `public_key` or `external_id`.",
-                ["nodes[].external_id"] = "The external id of the node. Present together with `public_key`.",
+                ["nodes[].public_key"] = "The key of the node. Present for the backbone if the request has `details` or a selector, and for managers while "
+                    + "the member waits for approval.",
+                ["nodes[].external_id"] = "The external id of the node. For the backbone, it is present together with `public_key`. Otherwise it is visible "
+                    + "only to the node itself and registry admins.",
+                ["nodes[].name"] = "The member's name. Visible only to the member, its peers and the network's managers.",
+                ["nodes[].ip_address"] = "The member's IP address. Visible to the readers of the value that holds it, by default the same callers.",
+                ["nodes[].last_seen"] = "When the node last [renewed](renew_node.md), in Unix seconds. Visible to callers that may [see the node](get_node.md).",
+                ["nodes[].claimed_name"] = "For managers: the host name that a waiting machine claims. Nothing verifies it.",
+                ["nodes[].key_id"] = "For managers: the join key of a member that waits for approval or for its enrolment steps.",
+                ["nodes[].label"] = "The label of that join key.",
+                ["nodes[].earlier_removal"] = "For managers: the [removal](list_removals.md) of a waiting machine's key pair from this network.",
                 ["nodes[].tags_set_by"] = "Who set the tags, if known: `admin`, `network_token`, `join_key`, or a node such as `node:7`. Visible to "
                     + $"{Allowed.Managers}.",
                 ["nodes[].expiry_set_by"] = "Who set the membership's expiry, with the same format and visibility.",

@@ -53,12 +53,13 @@ internal static class NetworkCatalogue
             Effects = """
                 - With `node_id`, that node is the owner and the only member. Without it, the registry owns the network, which has no members yet. This form
                   needs state version 14.
+                - The owner gets a [name and an address](../machines.md) only if it is a machine: it has sent a host name, or has an address in another network.
                 - Network ids are assigned in order. After id 65 535, the ids of deleted networks are reused.
                 - An empty string in an optional field is treated as omitted.
                 - Stock clients in Pilot mode and the `Handle…` methods with Go's names keep Go's defaults: `node_id` is required, a missing `join_rule` means
                   `open`, and `invite` ignores a token.
                 """,
-            Events = [new("network.created", "Always. No `network.joined` is emitted for the owner.")],
+            Events = [new("network.created", "Always. No `network.joined` is emitted for the owner."), .. SharedEffects.Activation],
         },
         new("delete_network")
         {

@@ -166,6 +166,7 @@ internal static class NodeCatalogue
                 ["expires_at"] = "The node's fixed expiry or lease expiry, whichever is earlier, in Unix seconds. Absent if it has neither.",
                 ["lifetime_s"] = "The lifetime of an ephemeral node, in seconds.",
                 ["renewed_at"] = "When an ephemeral node last [renewed](renew_node.md) its lease, in Unix seconds. Absent if no renewal is recorded.",
+                ["last_seen"] = "When the node last renewed, with or without a lease, in Unix seconds. Absent if no renewal is recorded.",
                 ["networks"] = "The node's networks that the caller may see, excluding the backbone.",
                 ["external_id"] = "The node's name in your own system. Visible only to the node itself and registry admins.",
                 ["former_keys"] = "The node's former keys, newest first. Visible only to registry admins.",

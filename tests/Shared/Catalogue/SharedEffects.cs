@@ -12,13 +12,19 @@ internal static class SharedEffects
         - The new member's invite and join request for the network are deleted, and any [removal](../admission.md#removals) of its key pair is cleared.
         """;
 
+    public const string Activated = """
+        - Once it is active, the member gets its [name and address](../machines.md), if its machine has sent a host name and the registry has a range. A member
+          that a join key has admitted first waits for any enrolment steps of the hosts.
+        """;
+
     public const string Admitted = $"""
         {ClearedByAdmission}
         - If that removal has the cause `suspended`, the new member is [suspended](set_member_suspended.md) again, and the response has `suspended`.
+        {Activated}
         """;
 
     public const string Departed = """
-        - The member's tags, expiry and values are deleted. The invites and join keys that it issued for the network are revoked.
+        - The member's name, tags, expiry and values are deleted. The invites and join keys that it issued for the network are revoked.
         - A future expiry set by another caller is [kept](../admission.md#kept-expiries), in case the machine returns with a join key.
         - A [suspended](set_member_suspended.md) member gets a [removal](../admission.md#removals) with the cause `suspended`.
         - In a network with [peer rules](set_peer_rules.md), the departure event lists the member's tags in `old_tags`.
@@ -44,6 +50,13 @@ internal static class SharedEffects
     public static EventRow RequestEndsByJoining { get; } = new("join_request.removed", "The new member had asked to join the network.", "joined");
 
     public static EventRow SuspendedAgain { get; } = new("member.suspension_set", "The new member had a removal with the cause `suspended`.");
+
+    /// <summary>The events of a member that becomes active.</summary>
+    public static EventRow[] Activation { get; } =
+    [
+        new("member.renamed", "An active member gets its name from its machine's host name."),
+        new("value.set", "An active member gets its address, and the range's value name is not `quiet`."),
+    ];
 
     public static EventRow InheritedExpiry { get; } = new("member.expiry_set", "The new member inherits the expiry of a guest.");
 

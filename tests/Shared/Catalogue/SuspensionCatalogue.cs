@@ -1,4 +1,5 @@
 using static Membership.Code;
+using static Membership.TestSupport.Catalogue.SharedEffects;
 using static Membership.TestSupport.Catalogue.SharedRejections;
 
 namespace Membership.TestSupport.Catalogue;
@@ -37,11 +38,14 @@ internal static class SuspensionCatalogue
                 - Suspension does not invalidate existing certificates, or stop a new key pair from enrolling with a reusable join key.
                 - Resuming a member that [waits for approval](../admission.md#approval) approves it. Suspending it turns the wait into an ordinary suspension.
                   If the caller is a [guest](../admission.md#guests), either decision gives the member the guest's expiry, unless it has an earlier one.
+                  To approve a member without the risk of lifting a suspension, use [`approve_member`](approve_member.md).
+                - A resumed member gets its [name and address](../machines.md) if it lacks them.
                 - [Node suspension](set_node_suspended.md) is independent. A member is active only if neither its membership nor its node is suspended.
                 """,
             Events =
             [
                 new("member.suspension_set", "The suspension changes, or a wait for approval ends."),
+                .. Activation,
                 new("member.expiry_set", "A waiting member inherits the expiry of a guest."),
             ],
             MayYieldNoEvent = true,
@@ -62,9 +66,10 @@ internal static class SuspensionCatalogue
                 - An owner remains the owner, but has no permissions.
                 - Each membership that the node loses leaves a [removal](../admission.md#removals) with the cause `suspended`. If the node expires or is
                   deregistered, its key pair therefore stays suspended in those networks, but not in others.
-                - Resuming the node does not resume memberships that were suspended individually.
+                - Resuming the node does not resume memberships that were suspended individually. Each other one gets its
+                  [name and address](../machines.md) if it lacks them.
                 """,
-            Events = [new("node.suspension_set", "The suspension changes.")],
+            Events = [new("node.suspension_set", "The suspension changes."), .. Activation],
             MayYieldNoEvent = true,
             Answer = new() { ["suspended"] = "Echoed from the request." },
         },

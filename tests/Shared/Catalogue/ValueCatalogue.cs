@@ -76,7 +76,7 @@ internal static class ValueCatalogue
                 NotAdmin,
                 BadName,
                 new(ValueTooLarge, "`max_bytes` is above 64 KiB."),
-                new(ValueNameInUse, "The request changes `unique` while a value with this name exists."),
+                new(ValueNameInUse, "The request changes `unique` while a value with this name exists, or while the name holds the machines' addresses."),
                 new(TooManyValues, "The declaration is new, and the registry has 10 000 declarations."),
             ],
             WhenFull = $"{FullState.Growth} Replacing or removing a declaration is exempt.",
@@ -111,8 +111,14 @@ internal static class ValueCatalogue
                 .. StoreGate,
                 new(NotAuthorized, "The `scopes` of the declaration do not allow this kind of scope."),
                 new(ValueTooLarge, "The content exceeds the declared `max_bytes`, 64 KiB, or 256 bytes for a unique name."),
-                new(ValueInvalid, "The text is not UTF-8, the JSON is not valid, or the content is JSON under a unique name."),
-                new(ValueTaken, "The name is unique, and another value has these bytes."),
+                new(
+                    ValueInvalid,
+                    "The text is not UTF-8, the JSON is not valid, or the content is JSON under a unique name. Also returned for a member's address that is "
+                    + "not a usable one of the range."),
+                new(
+                    ValueTaken,
+                    "The name is unique, and another value has these bytes. Also returned for a member's address if another node has it in a network that "
+                    + "shares a member with this one."),
                 new(TooManyValues, "The value is new, and its node, network or member has 64 values."),
                 new(
                     ValuesFull,
@@ -127,6 +133,8 @@ internal static class ValueCatalogue
                 - The value gets the command's revision. In a transaction, that is its step's revision, although its event carries the transaction's last.
                 - The name, the content and 128 bytes of overhead are charged to the writer's share. If a replacement of equal or smaller size does not fit the
                   caller's share, it stays charged to the previous writer.
+                - A member value with the name of the [address range](set_address_range.md) is that member's address. Its content is an IP address of the
+                  range or the offset in it, and is stored as the offset.
                 """,
             Events = [new("value.set", "The value changes, and its name is not `quiet`.")],
             MayYieldNoEvent = true,
@@ -167,6 +175,8 @@ internal static class ValueCatalogue
                   from another range, the search can start anywhere. The 16 most recently released numbers are reused only when no other is free.
                 - The number is released when its holder is deleted. A suspended holder keeps it, and so does an expired holder until it is deleted.
                 - In a [transaction](run_transaction.md), this step can refer to the node of an earlier enrolment, so that both take a single commit.
+                - A member value with the name of the [address range](set_address_range.md) follows the [rules for addresses](../machines.md) instead. The number
+                  lies within both ranges, is unique in the registry if possible, and replaces a content that is not a usable address.
                 """,
             Events = [new("value.set", "The number is new, and its name is not `quiet`.")],
             MayYieldNoEvent = true,
