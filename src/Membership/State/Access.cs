@@ -56,7 +56,7 @@ internal static class Access
         if (scope.Node is not { } holder) return tables.Networks.ContainsKey(network) && tables.HasActiveMember(network, node);
 
         // The holder may have expired or left, and its former peers still see the events of its values.
-        return !tables.IsSuspended(network, holder) && Peering.HasSeenTag(tables, Peering.SightOf(tables, network, node), network, holder);
+        return !tables.IsIsolated(network, holder) && Peering.HasSeenTag(tables, Peering.SightOf(tables, network, node), network, holder);
     }
 
     private static bool IsHolder(in Tables tables, Actor actor, Scope scope) =>
