@@ -56,7 +56,7 @@ internal static class PeerStream
         var changed = cursor is not null && last.Basis == next.Basis && IsPossible(view, last) ? shared.FindChanged(view, last, readEvents) : null;
         if (changed is [] && last.ListedUntil.IsNobody && sample is not { IsTaken: false }) return new([], [], next) { IsEmpty = true };
 
-        shared.MoveTo(view, next with { Basis = HeirsOf(view) }, readEvents);
+        shared.MoveTo(view, next with { Basis = AddSteps(HeirsOf(view), state) }, readEvents);
         if (sample is not null) changed = sample.Follow(view, shared, changed);
         var (peers, removed) = (new List<SharedPeer>(changed?.Length ?? 0), ImmutableArray.CreateBuilder<NodeId>(0));
         foreach (var (id, isOfNetwork) in changed ?? [])
@@ -138,7 +138,7 @@ internal static class PeerStream
             basis = AddStrangers(basis, view, network);
         }
 
-        return (uint)AddColliding(basis, view.Colliding);
+        return (uint)AddSteps(AddColliding(basis, view.Colliding), state);
     }
 
     // Every replica must add them in the same order, whichever of them it has indexed.
@@ -173,6 +173,9 @@ internal static class PeerStream
         foreach (var (number, node, network) in colliding) basis = Add(Add(basis, (ulong)number << 32 | node.Number), network.Value);
         return basis;
     }
+
+    // When a host first reports enrolment steps, the members that were approved since the upgrade lose their peers without an event.
+    private static ulong AddSteps(ulong basis, MembershipState state) => state.Tables.Machines.Settings is { HasSteps: true } ? Add(basis, 1UL) : basis;
 
     // The successor of an expired owner shows its new role before an event reports it.
     private static ulong HeirsOf(PeerView view) => view.Networks.Aggregate(0UL, (basis, network) => Add(basis, view.State.Tables.HeirOf(network).Number));
