@@ -36,7 +36,9 @@ public sealed record SetAddressRange(IPNetwork? Range, string? ValueName = null)
         return new(MachineRecordFormat.ReadRange(ref r), r.ReadOptionalText());
     }
 
-    internal override CapacityNeed NeedIn(Draft state) => CapacityNeed.Reserve;
+    // A first range, or another value name, adds a declaration and may number every member.
+    internal override CapacityNeed NeedIn(Draft state) =>
+        state.Tables.Machines.Plan is { } plan && plan.ValueName == (ValueName ?? plan.ValueName) ? CapacityNeed.Reserve : CapacityNeed.Growth;
 
     internal override Code Apply(MutationContext c)
     {
