@@ -121,7 +121,7 @@ public sealed record EnrolNode(PublicKey PublicKey, NetworkId Network, uint KeyI
     {
         // A host only passes on the machine's signed request.
         if (c.StateVersion >= StateVersions.Machines) c.AttributeTo(PublicKey);
-        if (HostName is not null) Activation.Claim(c, id, HostName);
+        if (HostName is not null && !(wasMember && IsFull(c.State))) Activation.Claim(c, id, HostName);
         RenewNode.Renew(c, id, c.State.EndOfNode(id));
         var ofNode = c.Results.ExpiresAt;
         var ofMembership = c.State.DateOf(c.State.Tables.Ends.OwnEndOf(Network, id));
@@ -130,6 +130,9 @@ public sealed record EnrolNode(PublicKey PublicKey, NetworkId Network, uint KeyI
         if (!isApplied) c.Results = c.Results.WithKeyNotApplied(Network);
         return Code.Ok;
     }
+
+    // A member's enrolment is exempt from the state size limit, so it must not add a host name and member names beyond it.
+    private static bool IsFull(Draft state) => state.Header.Limit.BytesMax is > 0 and var max && state.Tables.LimitedBytes(state.Header) >= max;
 
     // The date 0 stands for no expiry.
     private static uint EarlierOf(uint one, uint other) => one == 0 || other == 0 ? Math.Max(one, other) : Math.Min(one, other);
