@@ -147,12 +147,7 @@ internal static class NodeCommands
     private static async Task GetAsync(CommandContext context, RegistryConnection registry)
     {
         var reading = registry.Client.GetNodeAsync(context.Get(Node), registry.ReadOptions, context.Cancel);
-        List<MemberInfo> memberships = [];
-        foreach (var network in (await reading).Require().Networks.Take(NetworksDescribedMax))
-        {
-            if (await MachineCommands.FindAsync(context, registry, network, context.Get(Node)) is { } member) memberships.Add(member);
-        }
-
+        var memberships = await FindMembershipsAsync(context, registry, (await reading).Require());
         await context.ShowAsync(reading, node => new()
         {
             { "node_id", node.Node },
@@ -172,6 +167,24 @@ internal static class NodeCommands
             { "names", memberships.Select(member => member.Name).OfType<string>().Distinct().ToList() },
             { "ip_addresses", memberships.Select(member => member.IpAddress).OfType<string>().Distinct().ToList() },
         });
+    }
+
+    private static async Task<List<MemberInfo>> FindMembershipsAsync(CommandContext context, RegistryConnection registry, NodeInfo node)
+    {
+        List<MemberInfo> memberships = [];
+        foreach (var network in node.Networks.Take(NetworksDescribedMax))
+        {
+            try
+            {
+                if (await MachineCommands.FindAsync(context, registry, network, node.Node) is { } member) memberships.Add(member);
+            }
+            catch (MembershipRequestException e) when (e.Code is Code.InvalidArgument or Code.NetworkNotFound)
+            {
+                // A 2.0 replica cannot select a member, and the network may have been deleted meanwhile.
+            }
+        }
+
+        return memberships;
     }
 
     private static Task DeregisterAsync(CommandContext context, RegistryConnection registry)
