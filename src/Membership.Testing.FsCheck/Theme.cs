@@ -19,6 +19,12 @@ internal sealed class Theme(Command[] opening, Subject subject, Limits? limits =
     /// <summary>Half of these histories run on an older state version, and use only the commands that it supports.</summary>
     public Arbitrary<History> OnAnyVersion => After(Gen.OneOf(Gen.Constant(_openings[^1]), Gen.Elements(_openings[..^1])));
 
+    /// <summary>The same theme with the mutations of the machine routes, whose hosts have enrolment steps at first.</summary>
+    public Theme WithHosts => field ??= new(
+        [.. opening, Request.Serve(range: null, AddressPlan.DefaultValueName, isChosen: false, hasSteps: true), Request.JoinWithKey("green", "n4", 1)],
+        subject with { HasHosts = true },
+        limits);
+
     public Arbitrary<History> OnVersion(uint version) => After(Gen.Constant(_openings[version - 1]));
 
     private static History Open(Command[] commands, Limits limits, uint version) => commands.Aggregate(

@@ -6,7 +6,7 @@ using static Membership.Testing.FsCheck.Request;
 
 namespace Membership.Tests.Model;
 
-/// <summary>Logs in which machines in several networks compete for a few addresses and names. Half of them upgrade from state version 14.</summary>
+/// <summary>Logs in which machines in several networks compete for a few addresses and names. They upgrade from state version 14.</summary>
 internal static class MachineLogs
 {
     private static readonly Command[] Opening =
@@ -18,6 +18,7 @@ internal static class MachineLogs
         CreateKey("green", 1).With(Field.Of<CreateJoinKey>("enrols", key => key with { Enrols = true })),
         CreateKey("red", 2).With(Field.Of<CreateJoinKey>(
             "enrols requires_approval label=desks", key => key with { Enrols = true, RequiresApproval = true, Label = "desks" })),
+        Enrol("red", "m1", 2),
     ];
 
     private static readonly Generator Commands = Generators.Mix(
@@ -27,7 +28,10 @@ internal static class MachineLogs
         (2, JoinGenerators.CreateKey), (2, JoinGenerators.UseKey), (8, MemberGenerators.Join), (2, MemberGenerators.SetMember), (2, MemberGenerators.Kick),
         (2, NodeGenerators.Deregister), (3, PeerGenerators.SuspendMember), (2, PeerGenerators.SuspendNode), (2, NetworkGenerators.Create),
         (1, NetworkGenerators.Delete), (3, ExpiryGenerators.Renew), (3, ExpiryGenerators.SetEphemeral), (2, ClockGenerators.Correct),
-        (3, ClockGenerators.Drift), (4, TransactionGenerator.Transaction),
+        (4, TransactionGenerator.Transaction),
+
+        // The traffic of a log with mistakes moves the clock by itself.
+        (3, pick => pick.Subject.HasMistakes ? pick.Subject.Draw(pick) : ClockGenerators.Drift(pick)),
     ]);
 
     public static Arbitrary<History> Histories { get; } = Arb.From(

@@ -20,7 +20,7 @@ public sealed class GeneratorProperties(ITestOutputHelper output) : HistoryPrope
 
     [SeededProperty(100)]
     public Property A_history_has_only_commands_of_its_state_version_and_each_mutation_succeeds_in_some_history() => AfterEveryStep(
-        Themes.Requests.OnAnyVersion,
+        Themes.Requests.WithHosts.OnAnyVersion,
         step => Assert.False(step.Had<Mutation>(Code.UnknownCommand), $"State version {step.After.Version} does not have '{step}'."),
         EveryCommand);
 

@@ -55,7 +55,7 @@ public sealed class InboxProperties(ITestOutputHelper output) : HistoryPropertie
         ("a network with invites is deleted", step => IsRevoked(step, InviteRevokeCause.NetworkDeleted)));
 
     [SeededProperty(100)]
-    public Property Every_command_keeps_the_inbox_rules() => AfterEveryStep(Histories.OfEverything, step => Check(step, limit: 100), EveryCommand);
+    public Property Every_command_keeps_the_inbox_rules() => AfterEveryStep(OfEveryCommand, step => Check(step, limit: 100), EveryCommand);
 
     private static void Check(Step step, int limit)
     {

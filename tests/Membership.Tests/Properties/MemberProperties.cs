@@ -65,7 +65,7 @@ public sealed class MemberProperties(ITestOutputHelper output) : HistoryProperti
         ("a clock correction would overfill a network", step => step.Emitted<ClusterTimeCorrected>().Any() && step.Emitted<NetworkLeft>().Any()));
 
     [SeededProperty(100)]
-    public Property Every_command_keeps_the_member_rules() => AfterEveryStep(Histories.OfEverything, Check, EveryCommand);
+    public Property Every_command_keeps_the_member_rules() => AfterEveryStep(OfEveryCommand, Check, EveryCommand);
 
     private static void Check(Step step)
     {

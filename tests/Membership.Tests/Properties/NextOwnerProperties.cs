@@ -57,7 +57,7 @@ public sealed class NextOwnerProperties(ITestOutputHelper output) : HistoryPrope
         ("the creator is one of those members", step => FormerMembers(step).Any(member => step.Had<CreateNetwork>(Code.Ok, m => m.Creator == member.Node))));
 
     [SeededProperty(100)]
-    public Property No_other_command_changes_an_owner() => AfterEveryStep(Histories.OfEverything, Check, EveryCommand);
+    public Property No_other_command_changes_an_owner() => AfterEveryStep(OfEveryCommand, Check, EveryCommand);
 
     private static void Check(Step step)
     {

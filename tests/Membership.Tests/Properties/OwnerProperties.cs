@@ -35,7 +35,7 @@ public sealed class OwnerProperties(ITestOutputHelper output) : HistoryPropertie
         ("a clock correction revives members", step => step.Emitted<ClusterTimeCorrected>().Any() && step.Emitted<HeldRecordsChanged>().Any()));
 
     [SeededProperty(100)]
-    public Property Every_command_keeps_one_owner() => AfterEveryStep(Histories.OfEverything, Check, EveryCommand);
+    public Property Every_command_keeps_one_owner() => AfterEveryStep(OfEveryCommand, Check, EveryCommand);
 
     /// <summary>Either exactly one member is the owner, or the state records that the registry is.</summary>
     internal static void AssertOneOwner(MembershipState state)

@@ -16,7 +16,7 @@ internal static class PeerDefinition
         let own = state.Member(network, node)!
         let rules = RulesOf(state, network)
         from other in state.Members(network)
-        where other.Address.Node != node && !own.IsSuspended && !other.IsSuspended && Match(rules, own.Tags, other.Tags)
+        where other.Address.Node != node && IsConnected(own) && IsConnected(other) && Match(rules, own.Tags, other.Tags)
         select other;
 
     /// <summary>Returns true when a stream may name a node after a step: the node had tags that the rules show, or a network had no rules.</summary>
@@ -29,6 +29,8 @@ internal static class PeerDefinition
     });
 
     public static PeerRules RulesOf(MembershipState state, NetworkId network) => state.AsAdmin().GetNetwork(network).Answer?.PeerRules ?? PeerRules.Everybody;
+
+    private static bool IsConnected(MemberAnswer member) => member is { IsSuspended: false, AwaitsSteps: false };
 
     private static bool Match(PeerRules rules, ImmutableArray<string> one, ImmutableArray<string> other) =>
         rules.Pairs.Any(pair => (Has(one, pair.First) && Has(other, pair.Second)) || (Has(one, pair.Second) && Has(other, pair.First)));

@@ -58,7 +58,7 @@ public sealed class RoomProperties(ITestOutputHelper output) : HistoryProperties
             if (outcome.Code is not (Code.StateFull or Code.Overloaded or Code.TooManySessions))
             {
                 Assert.Equal(wanted, sent.Mutation is RenewNode ? outcome with { Results = outcome.Results with { Flag = false } } : outcome);
-                Assert.False(IsFull(step) && RecordsOf(step.After) > RecordsOf(step.Before), "A full state has grown.");
+                Assert.False(IsFull(step) && RecordsOf(step.After) > RecordsOf(step.Before) + AddressesOfResumed(step), "A full state has grown.");
                 return;
             }
 
@@ -96,7 +96,14 @@ public sealed class RoomProperties(ITestOutputHelper output) : HistoryProperties
 
     private static int RecordsOf(MembershipState state) =>
         state.NodeCount + state.NetworkCount + state.MemberCount + state.Counts.Invites + state.Counts.Values + state.Tables.Values.Declarations.Count
-        + state.Tables.PreAssignments.Count + state.Tables.ExprPolicies.Count + state.Tables.Joins.Keys.Count + state.Tables.Joins.Requests.Count;
+        + state.Tables.PreAssignments.Count + state.Tables.ExprPolicies.Count + state.Tables.Joins.Keys.Count + state.Tables.Joins.Requests.Count
+        + state.Tables.Machines.Claims.Count + state.Tables.Machines.Names.Count;
+
+    // Approving and resuming may use the reserve, and a member that becomes active needs its address.
+    private static int AddressesOfResumed(Step step) =>
+        step.Events.Any(applied => applied.Event is Events.MemberSuspensionSet { Suspended: false } or Events.NodeSuspensionSet { Suspended: false })
+            ? step.After.Tables.Machines.Holders.Count - step.Before.Tables.Machines.Holders.Count
+            : 0;
 
     private static int RecountOutcomes(Tables t) =>
         Sum(t.Sessions, session => RecordBytes.Session + Sum(session.Outcomes))
@@ -114,8 +121,14 @@ public sealed class RoomProperties(ITestOutputHelper output) : HistoryProperties
         foreach (var ((node, network), member) in t.Members)
             bytes += RecordBytes.Of(member) + (t.Ends.EndOf(network, node) == ExpiryTables.Never ? 0 : RecordBytes.ExpiringMember);
         foreach (var (pool, _) in t.Values.Pools) bytes += RecordBytes.Of(pool);
-        return bytes;
+        return bytes + Recount(t.Machines);
     }
+
+    // A node's size includes its last seen time.
+    private static int Recount(MachineTables t) =>
+        (t.Settings is null ? 0 : RecordBytes.MachineSettings) + Sum(t.Claims, hostName => RecordBytes.Claim + RecordBytes.Of(hostName))
+        + Sum(t.Names, name => RecordBytes.MemberName + RecordBytes.Of(name))
+        + Sum(t.Pending, pending => RecordBytes.PendingEnrolment + RecordBytes.Of(pending.Key.Label));
 
     private static int Sum(SessionOutcomes outcomes)
     {

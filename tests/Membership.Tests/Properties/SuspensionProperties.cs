@@ -33,7 +33,9 @@ public sealed class SuspensionProperties(ITestOutputHelper output) : HistoryProp
         step =>
         {
             if (SenderOf(step) is not { } sender) return;
-            var again = step.Earlier.Then(Request.SuspendNode(sender)).Then(step.Command).Steps[^1];
+
+            // The clock stands still, so after this renewal another one cannot change the last seen time.
+            var again = step.Earlier.Then(Request.Renew(sender)).Then(Request.SuspendNode(sender)).Then(step.Command).Steps[^1];
             Assert.Empty(again.Events);
             Records.AssertEqual(again.Before, again.After);
             if (step.Had<RenewNode>(Code.Ok)) Assert.True(again.Outcomes[0].IsOk);
@@ -68,7 +70,9 @@ public sealed class SuspensionProperties(ITestOutputHelper output) : HistoryProp
                 step.Earlier.Then(Request.SuspendNode(sender)).Then(Request.SuspendNode(sender, on: false)),
                 .. WithSuspendedSender(step).Select(one => one.History.Then(Request.SuspendMember(step.Earlier.Names.Of(one.Network), sender, on: false))),
             ];
-            foreach (var history in resumed.Where(history => history.Steps[^2].Events.Length > 0))
+
+            // A member that had no address gets one when it becomes active again. The model checks that.
+            foreach (var history in resumed.Where(history => history.Steps[^2].Events.Length > 0 && history.State.Counts.Values == step.Before.Counts.Values))
             {
                 Records.AssertEqual(step.Before, history.State);
                 Assert.Equal(PeersOfAll(step.Before), PeersOfAll(history.State));

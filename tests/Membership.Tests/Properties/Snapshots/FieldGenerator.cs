@@ -34,7 +34,7 @@ internal sealed class FieldGenerator(Func<string, ulong> choose)
         Member { Role: Role.None } member => member with { Role = Role.Member },
         PreAssignment { Role: Role.None } assignment => assignment with { Role = Role.Member },
         ActorKind.System => ActorKind.Key,
-        JoinKeyRow { RequiresApproval: true } key => key with { Enrols = true, TokenSetter = default },
+        JoinKeyRow key when key.RequiresApproval || key.ExternalId.Length > 0 => key with { Enrols = true, TokenSetter = default },
         JoinKeyRow { Enrols: true } key => key with { TokenSetter = default },
         JoinKeyRow key => key with { NodeLifetimeS = 0 },
         ValueDeclaration { Writers: > ValueAccess.Holder } declaration => declaration with { Writers = ValueAccess.Holder },

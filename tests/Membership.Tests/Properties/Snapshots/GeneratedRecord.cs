@@ -1,3 +1,4 @@
+using System.Net;
 using Membership.Audit;
 using Membership.Events;
 using Membership.State;
@@ -72,6 +73,11 @@ internal sealed class GeneratedRecord
         RecordKind.Suspension => (Draft d, MemberKey key) => d.TrySetSuspension(new(key.Node, key.Network), isSuspended: true),
         RecordKind.Pool => (Draft d, PoolKey pool, PoolHistory history) => d.PutPool(pool, history),
         RecordKind.KeptExpiry => (Draft d, PairAndNetwork key, KeptExpiry expiry) => d.PutKeptExpiry(key, expiry),
+        RecordKind.MachineSettings => PutMachineSettings,
+        RecordKind.Seen => (Draft d, NodeId node, long time) => d.PutSeen(node, time),
+        RecordKind.Claim => (Draft d, NodeId node, string hostName) => d.PutClaim(node, hostName),
+        RecordKind.MemberName => (Draft d, NodeNetworkKey member, string name) => d.PutName(member, name),
+        RecordKind.PendingEnrolment => (Draft d, NodeNetworkKey member, PendingEnrolment pending) => d.PutPending(member, pending),
         _ => throw new NotSupportedException($"Add the record kind {kind} to {nameof(GeneratedRecord)}."),
     };
 
@@ -82,6 +88,13 @@ internal sealed class GeneratedRecord
         {
             if (deleted == key.Network) draft.RemoveMembersLater(deleted);
         }
+    }
+
+    // The settings compute their plan when they are constructed. A range has a valid prefix length, and no bits after it.
+    private static void PutMachineSettings(Draft draft, string valueName, ushort range, bool isChosen, bool hasSteps)
+    {
+        var first = range % 2 == 0 ? IPAddress.Parse($"{range >> 8}.{range & 0xFF}.0.0") : IPAddress.Parse($"{range:x}::");
+        draft.PutMachineSettings(new(valueName, range == 0 ? null : new(first, 16 + (range % 15)), isChosen, hasSteps));
     }
 
     private static void AddOutcome(Draft draft, bool inFirstSession, ulong sequence, StoredOutcome outcome)

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.Net;
 using System.Reflection;
 using Membership.Audit;
 using Membership.Serialization;
@@ -98,6 +99,7 @@ internal static class StateFields
     {
         byte[] bytes => [(null, Convert.ToHexString(bytes))],
         ReadOnlyMemory<byte> bytes => [(null, Convert.ToHexString(bytes.Span))],
+        IPNetwork range => [(null, range.ToString())],
         AuditHash hash => [(null, Convert.ToHexString(hash.Bytes))],
         ImmutableArray<ListedReader> { IsDefault: true } => [],
         IEnumerable items => [.. items.Cast<object?>().Select(item => ((string?)null, item))],
