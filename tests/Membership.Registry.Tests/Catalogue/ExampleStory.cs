@@ -38,6 +38,7 @@ internal sealed class ExampleStory(ReplicaHost host, Func<StoryStep, Task>? afte
         await story.JoinKeysAsync();
         await story.EndsAsync();
         await story.RulesAndSuspensionAsync();
+        await story.MachinesAsync();
         await story.ClusterAsync();
         return story._examples;
     }
@@ -178,6 +179,18 @@ internal sealed class ExampleStory(ReplicaHost host, Func<StoryStep, Task>? afte
         await ShowAsync("allocate_value", """{"network_id": 1, "node_id": 2, "name": "address", "first": 1, "last": 254}""");
         await ShowAsync("set_member_suspended", """{"network_id": 1, "target_node_id": 3, "suspended": true}""", signer: 1);
         await ShowAsync("set_node_suspended", """{"node_id": 3, "suspended": true}""");
+    }
+
+    private async Task MachinesAsync()
+    {
+        await SendAsync("set_address_range", """{"range": "100.64.0.0/10"}""");
+        var key = (string)(await SendAsync("create_join_key", """{"network_id": 1, "enrols": "after_approval"}"""))["key"]!;
+        var proof = Enrolment.Create(_keys[7], key, ReplicaHost.ClusterId).Proof;
+        var node = (await SendAsync("enrol_node", $$"""{"public_key": "{{_keys[7].PublicKey}}", "key": "{{key}}", "key_proof": "{{proof}}"}"""))["node_id"];
+        await ShowAsync("approve_member", $$"""{"network_id": 1, "target_node_id": {{node}} }""", signer: 1);
+        await ShowAsync("rename_member", $$"""{"network_id": 1, "target_node_id": {{node}}, "name": "laptop"}""", signer: 1);
+        await ShowAsync("set_address_range", """{"range": "10.8.0.0/16"}""");
+        await ShowAsync("get_address_range", "{}");
     }
 
     // The cluster has one voter, so the commands that add it and make it the leader find their work done.

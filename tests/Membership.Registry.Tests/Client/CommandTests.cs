@@ -41,8 +41,10 @@ public sealed class CommandTests
             if (exchange.Request.Type == "register_node") continue;
             foreach (var caller in new[] { client, client.WithAuditReason("größe") })
             {
-                if (exchange.Request.Type is "watch" or "watch_peers") await Assert.ThrowsAsync<MembershipRequestException>(() => exchange.Call(caller));
-                else await exchange.Call(caller);
+                if (exchange.Step is "list_nodes.machine" || exchange.Request.Type is "watch" or "watch_peers")
+                    await Assert.ThrowsAsync<MembershipRequestException>(() => exchange.Call(caller));
+                else
+                    await exchange.Call(caller);
             }
         }
 

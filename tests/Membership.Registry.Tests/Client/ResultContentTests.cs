@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Net;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
@@ -127,7 +128,9 @@ public sealed class ResultContentTests
 
     // An outcome ignores its age, and only a real write has a request id. Explicit fields hold caches and properties that are documented as ignored.
     // An event stays equal whichever network's watch delivers it. A NotAList property is always null.
+    // The internal properties of a shared network only carry a peer to the JSON of the machine routes.
     private static bool IsCompared(FieldInfo field) => field.IsDefined(typeof(CompilerGeneratedAttribute))
+        && !(field.DeclaringType == typeof(SharedNetwork) && field.Name.Split('<', '>')[1] is "Name" or "Number" or "Plan")
         && DefinitionOf(field.DeclaringType) != typeof(ClientOutcome<>)
         && field.FieldType != typeof(PeerRules.NotAList)
         && field.FieldType.Name != "WatchedNetwork";
@@ -141,6 +144,7 @@ public sealed class ResultContentTests
         if (type.IsPrimitive) return Convert.ChangeType(seed, type, null);
         if (type == typeof(string) || type == typeof(object)) return $"text{seed}";
         if (type == typeof(DateTimeOffset)) return DateTimeOffset.FromUnixTimeSeconds(seed);
+        if (type == typeof(IPNetwork)) return IPNetwork.Parse($"10.{seed}.0.0/16");
         if (type == typeof(Lock)) return Activator.CreateInstance(type);
         if (type == typeof(ReadOnlyMemory<byte>)) return new ReadOnlyMemory<byte>([seed]);
         if (type == typeof(PeerRules)) return new PeerRules([new($"tag{seed}", "db")]);

@@ -1,7 +1,9 @@
+using System.Net;
 using Membership.Client;
 using Membership.Protocol.Requests;
 using Membership.Protocol.Signing;
 using Membership.Protocol.Tokens;
+using Membership.Queries;
 
 namespace Membership.Registry.Tests.Golden;
 
@@ -20,8 +22,8 @@ internal sealed class CommandStory(MembershipClient admin, bool signs)
     private const string Text = "größe <&'+> \"q\" \\ / \U0001F600";
     private const string Policy = """{ "version": 1,  "rules":["ü"] }""";
 
-    private static readonly NodeId Alice = new(1), Bob = new(2), Carol = new(3), Dave = new(4);
-    private static readonly NetworkId Plain = new(1), Garden = new(2), Short = new(3);
+    private static readonly NodeId Alice = new(1), Bob = new(2), Carol = new(3), Dave = new(4), Laptop = new(8);
+    private static readonly NetworkId Plain = new(1), Garden = new(2), Short = new(3), Fleet = new(5);
     private static readonly RuleSet Rules = new(3, new("24h", 86_400_000_000_000), 1, 2, PruneBy.Age, FillHow.Random, new("1h", 3_600_000_000_000));
     private static readonly NewJoinKey UnlimitedKey = new() { Uses = NewJoinKey.Unlimited, Expiry = Expiry.Never };
     private static readonly NodeKey[] Keys = [.. Enumerable.Range(0, 9).Select(i => NodeKey.FromSeed(Enumerable.Repeat((byte)i, 32).ToArray()))];
@@ -138,8 +140,26 @@ internal sealed class CommandStory(MembershipClient admin, bool signs)
         var fleet = (await ChangeAsync("create_network.registry", c => c.CreateNetworkAsync(new NewNetwork { Name = "fleet" })))?.Network ?? default;
         await ChangeAsync("transfer_ownership.registry", c => c.TransferOwnershipToRegistryAsync(Garden));
         var key = await ChangeAsync("create_join_key.approval", c => c.CreateJoinKeyAsync(fleet, UnlimitedKey with { Enrols = true, RequiresApproval = true }));
-        await ChangeAsync("enrol_node.approval", c => c.EnrolNodeAsync(Keys[8], key!.Key));
+        var waiting = await ChangeAsync("enrol_node.approval", c => c.EnrolNodeAsync(Keys[8], key!.Key));
         await ChangeAsync("kick_member.without_key", c => c.KickMemberAsync(Garden, Alice));
+        await ChangeAsync("set_address_range.none", c => c.SetAddressRangeAsync(null));
+        await ChangeAsync("set_address_range.ipv6", c => c.SetAddressRangeAsync(IPNetwork.Parse("fd00:0:0:a::/64"), "overlay"));
+        await ChangeAsync("set_address_range", c => c.SetAddressRangeAsync(IPNetwork.Parse("10.8.0.0/16")));
+        await ChangeAsync("approve_member", c => c.ApproveMemberAsync(fleet, waiting!.Node));
+        await ChangeAsync("approve_member.active", c => As(c, Alice).ApproveMemberAsync(Plain, Bob));
+        await ChangeAsync("rename_member.by_owner", c => As(c, Alice).RenameMemberAsync(Plain, Bob, "gateway"));
+        await ChangeAsync("rename_member", c => c.RenameMemberAsync(fleet, waiting!.Node, "laptop"));
+        await ChangeAsync("set_value.address", c => c.SetValueAsync(Scope.Of(fleet, waiting!.Node), "overlay", "10.8.1.1"));
+        await ChangeAsync("create_join_key.external_id", c => c.CreateJoinKeyAsync(fleet, UnlimitedKey with { Enrols = true, ExternalId = "älice+1@example" }));
+    }
+
+    /// <summary>Asks the queries from state version 15 on, after <see cref="FinishAsync"/>.</summary>
+    public async Task AskLastAsync()
+    {
+        var selection = NodeSelection.All with { Name = "laptop", IpAddress = "10.8.1.1", NotSeenSince = Time.AddDays(1) };
+        await AskAsync("get_address_range", c => c.GetAddressRangeAsync());
+        await WatchAsync("list_nodes.machine", c => c.EnumerateNodesAsync(selection with { Network = Fleet, Node = Laptop }));
+        await AskAsync("list_join_keys.external_id", c => c.ListJoinKeysAsync(Fleet));
     }
 
     private static NewNetwork OpenNetwork(string name) => new() { Creator = Alice, Name = name, JoinRule = JoinRule.Open, Enterprise = false };

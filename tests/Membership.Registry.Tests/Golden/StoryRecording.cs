@@ -50,6 +50,7 @@ internal static class StoryRecording
         await story.ChangeMoreAsync();
         await story.AskMoreAsync();
         await story.FinishAsync();
+        await story.AskLastAsync();
 
         Assert.Empty(RequestParser.Types.Except(exchanges.Values.Select(exchange => exchange.Request.Type)));
         return [.. exchanges.Values];
@@ -78,7 +79,7 @@ internal sealed record StoryExchange(string Step, Func<MembershipClient, Task> C
     private static readonly string[] Unsteady =
     [
         "created", "registered_at", "joined_at", "timestamp", "time", "expires_at", "hash", "previous_hash", "certificate", "request_id", "age_ms", "cursor",
-        "removed_at", "key_ids",
+        "removed_at", "key_ids", "last_seen",
     ];
 
     // All clients of a process share the numbers of calls, and join keys are random.

@@ -43,7 +43,8 @@ public sealed class MembershipJsonConverterTests
     public void Query_answers_have_numbers_for_ids_and_texts_for_keys()
     {
         AssertJson(
-            """{"address":"1:0001.0000.0007","role":"admin","tags":["web"],"taskExec":false,"joinedAt":5,"publicKey":null,"externalId":null,"""
+            """{"address":"1:0001.0000.0007","role":"admin","tags":["web"],"taskExec":false,"joinedAt":5,"name":null,"ipAddress":null,"lastSeen":null,"""
+                + """ "claimedName":null,"admittedBy":null,"earlierRemoval":null,"awaitsSteps":false,"publicKey":null,"externalId":null,""".TrimStart()
                 + """ "renewedAt":null,"expiresAt":null,"isTemporary":false,"ownExpiresAt":null,"tagsSetBy":"node:3","expirySetBy":null,""".TrimStart()
                 + """ "isSuspended":false,"isNodeSuspended":false,"awaitsApproval":false}""".TrimStart(),
             new MemberAnswer(new(new(1), new(7)), Role.Admin, ["web"], false, 5) { TagsSetBy = new(SetterKind.Node, new(3)) });
@@ -52,7 +53,7 @@ public sealed class MembershipJsonConverterTests
             new RemovalAnswer(Key, new NodeId(7), RemovalCause.Kicked, 5, [9]));
         AssertJson(
             $$"""{"id":7,"publicKey":"{{Key}}","keyVersion":1,"taskExec":true,"registeredAt":5,"networks":[1,2],"externalId":null,"formerKeys":[],"""
-                + """ "expiresAt":null,"lifetimeS":0,"renewedAt":null,"lifetimeSetBy":null,"isSuspended":false}""".TrimStart(),
+                + """ "expiresAt":null,"lifetimeS":0,"renewedAt":null,"lastSeen":null,"lifetimeSetBy":null,"isSuspended":false}""".TrimStart(),
             new NodeAnswer(new(7), Key, 1, true, 5, [new(1), new(2)], null));
         AssertJson(
             """

@@ -41,6 +41,25 @@ public sealed class CommandFieldTests
     }
 
     [Theory]
+    [InlineData("set_address_range", "range", "10.8/16", "is neither a range")]
+    [InlineData("set_address_range", "range", "10.8.0.0", "is neither a range")]
+    [InlineData("set_address_range", "range", "", "is neither a range")]
+    [InlineData("set_address_range", "range", "10.8.0.1/16", "does not begin with the first address")]
+    [InlineData("set_address_range", "range", "10.8.0.0/31", "is too small")]
+    [InlineData("set_address_range", "range", "fd00::/127", "is too small")]
+    [InlineData("list_nodes", "ip_address", "", "must be an IP address")]
+    [InlineData("list_nodes", "ip_address", "10.8.1", "must be an IP address")]
+    [InlineData("list_nodes", "ip_address", "10.8.0.256", "must be an IP address")]
+    [InlineData("list_nodes", "ip_address", "10.8.0.1/32", "must be an IP address")]
+    [InlineData("create_join_key", "external_id", "", "must not be empty")]
+    public void An_unusable_string_is_named_with_its_problem(string command, string field, string text, string problem)
+    {
+        var fault = Wire.Refuse(CommandTable.Request(command, (field, $"\"{text}\"")));
+        Assert.Equal(field, fault.Field);
+        Assert.Contains(problem, fault.Problem, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [MemberData(nameof(Commands))]
     public void A_missing_field_equals_null(string command)
     {
@@ -51,8 +70,10 @@ public sealed class CommandFieldTests
                 var request = CommandTable.Request(command, (field.Name, literal));
                 if (command == "create_network" && field.Name == "join_rule")
                     Assert.Equal("join_rule", Wire.Refuse(request).Field);
-                else if (literal == "null" && (command, field.Name) is ("list_nodes", "public_key" or "external_id") or ("list_networks", "name"))
+                else if (literal == "null" && IsSelector(command, field.Name))
                     Assert.Equal(field.Name, Wire.Refuse(request).Field);
+                else if ((command, field.Name) is ("create_join_key", "enrols"))
+                    Assert.Equal("needs a key that enrols", Wire.Refuse(request).Problem);
                 else if (field.Name == "text")
                     Assert.Contains("bytes is required", Wire.Refuse(request).Problem, StringComparison.Ordinal);
                 else if (field is { Name: "expires_in_s", IsOptional: false } || command == "list_join_requests")
@@ -149,6 +170,10 @@ public sealed class CommandFieldTests
         Assert.Contains("node_id", text, StringComparison.Ordinal);
         Assert.DoesNotContain("s3cret", text, StringComparison.Ordinal);
     }
+
+    // A null selector would select everything.
+    private static bool IsSelector(string command, string field) =>
+        (command, field) is ("list_nodes", "public_key" or "external_id" or "name" or "ip_address") or ("list_networks", "name");
 
     private static RequestFault Wrong(CommandField field) => new(Code.InvalidArgument, field.Name);
 }

@@ -23,7 +23,8 @@ public sealed class CommandOrderTests
     }
 
     [Fact]
-    public void Every_mutation_has_a_command() => Assert.Equal(
-        Enum.GetValues<MutationKind>().Select(kind => kind.ToText()).Append("dry_run").Order(StringComparer.Ordinal),
+    public void Every_mutation_has_a_command_except_those_of_the_machine_routes() => Assert.Equal(
+        Enum.GetValues<MutationKind>().Except([MutationKind.ClaimHostName, MutationKind.FinishEnrolment, MutationKind.ServeMachines])
+            .Select(kind => kind.ToText()).Append("dry_run").Order(StringComparer.Ordinal),
         AllCommands.Rows.OfType<MutationDefinition>().Select(row => row.Name).Order(StringComparer.Ordinal));
 }

@@ -171,7 +171,8 @@ public sealed class MutationRequestTests : IDisposable
         [
             "create_network", "set_external_id", "set_network_enterprise", "set_rbac_preassignments", "get_rbac_preassignments", "get_audit",
             "cluster_status", "cluster_add", "cluster_add_reader", "cluster_remove", "cluster_transfer", "snapshot_read", "correct_cluster_time", "declare_value",
-            "list_value_declarations", "set_member", "set_node_expiry", "rotate_signing_key", "lift_removal", "set_node_suspended",
+            "list_value_declarations", "set_member", "set_node_expiry", "rotate_signing_key", "lift_removal", "set_node_suspended", "set_address_range",
+            "get_address_range",
         ];
         string[] open =
         [

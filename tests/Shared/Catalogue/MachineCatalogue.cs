@@ -90,7 +90,7 @@ internal static class MachineCatalogue
                 new(ValueNameInUse, "The request changes `value_name` while members have numbers under the stored range."),
                 new(RangeFull, "A member's number is beyond the new range, and no number of that range is free in all its networks."),
             ],
-            WhenFull = FullState.Reserve,
+            WhenFull = $"{FullState.Growth} Changing a stored range under the same value name may also use the reserve above the limit.",
             Effects = """
                 - Every host serves this range from now on, whatever its own options say. The first and the last address of the range stay unused.
                 - A member's address is the range's first address plus its number. So a range with another first address moves every member, and one with
