@@ -80,7 +80,7 @@ public sealed class JoinTests(RunningCluster cluster)
         Assert.StartsWith("warning: the machine waits for approval", warned.Error, StringComparison.Ordinal);
         var waiting = warned with { Error = "" };
         Assert.Equal("yes", waiting.Value("awaits_approval"));
-        Assert.Contains("awaits_approval", (await cluster.RunAsync($"member list {network}")).Output, StringComparison.OrdinalIgnoreCase);
+        Assert.Equal(["status", "active", "waiting"], (await cluster.RunAsync($"member list {network}")).Succeeded().Rows().Select(row => row[3]));
 
         (await cluster.RunAsync($"member resume {network} {waiting.Value("node_id")}")).Succeeded();
         Assert.Equal("no", (await Tool.RunAsync(enrol)).Value("awaits_approval"));

@@ -20,8 +20,7 @@ public sealed class SuspensionTests(RunningCluster cluster)
         Assert.Equal("yes", (await cluster.RunAsync(owner, $"member suspend {network} {member.Id}")).Value("suspended"));
         Assert.True((await cluster.RunAsync($"member suspend {network} {member.Id} -o json")).Document().GetProperty("suspended").GetBoolean());
 
-        Assert.Equal("expires_at", before.Rows()[0][^1]);
-        Assert.Equal(["suspended", "no", "yes"], (await cluster.RunAsync($"member list {network}")).Succeeded().Rows().Select(row => row[^1]));
+        Assert.Equal(["status", "active", "suspended"], (await cluster.RunAsync($"member list {network}")).Succeeded().Rows().Select(row => row[3]));
         Assert.Equal("yes", (await cluster.RunAsync($"member role {network} {member.Id}")).Value("suspended"));
         (await cluster.RunAsync(member, $"member leave {network} {member.Id} --yes")).Failed(ExitCode.Refused, "suspended");
         var watched = (await cluster.RunAsync($"watch --network {network} --from-revision {revision + 1} --count 1")).Succeeded();

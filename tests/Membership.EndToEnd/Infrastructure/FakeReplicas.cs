@@ -101,3 +101,40 @@ internal sealed class BusyReplica : IAsyncDisposable
         return json.RootElement.GetProperty("call").GetUInt64();
     }
 }
+
+/// <summary>Relays one connection to a replica. It misspells a field of the requests, so the replica rejects that field as an earlier release would.</summary>
+internal sealed class FormerReplica : IAsyncDisposable
+{
+    private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
+    private readonly Task _serving;
+
+    public FormerReplica(IPEndPoint replica, string unknownField)
+    {
+        _listener.Start();
+        _serving = RelayAsync(replica, unknownField);
+    }
+
+    public EndPoint EndPoint => _listener.LocalEndpoint;
+
+    public async ValueTask DisposeAsync()
+    {
+        _listener.Stop();
+        await _serving.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private async Task RelayAsync(IPEndPoint replica, string field)
+    {
+        using var client = await _listener.AcceptTcpClientAsync();
+        using var server = new TcpClient();
+        await server.ConnectAsync(replica);
+        _ = server.GetStream().CopyToAsync(client.GetStream());
+        var length = new byte[4];
+        while (await client.GetStream().ReadAtLeastAsync(length, length.Length, throwOnEndOfStream: false) == length.Length)
+        {
+            var request = new byte[BinaryPrimitives.ReadInt32BigEndian(length)];
+            await client.GetStream().ReadExactlyAsync(request);
+            if (request.AsSpan().IndexOf(Encoding.UTF8.GetBytes(field)) is >= 0 and var at) request.AsSpan(at, field.Length).Fill((byte)'x');
+            await server.GetStream().WriteAsync((byte[])[.. length, .. request]);
+        }
+    }
+}

@@ -24,9 +24,12 @@ internal static class Tool
     public static Task<ToolRun> AnswerAsync(this RunningCluster cluster, bool answer, string words) => cluster.AnswerAsync(_ => answer, words);
 
     /// <summary>Runs the tool as a registry admin at a terminal. The function receives each question, and answers it.</summary>
-    public static Task<ToolRun> AnswerAsync(this RunningCluster cluster, Func<string, bool> answer, string words) => RunHereAsync(
+    public static Task<ToolRun> AnswerAsync(this RunningCluster cluster, Func<string, bool> answer, string words) => cluster.Replicas.AnswerAsync(answer, words);
+
+    /// <inheritdoc cref="AnswerAsync(RunningCluster, Func{string, bool}, string)"/>
+    public static Task<ToolRun> AnswerAsync(this ProcessCluster replicas, Func<string, bool> answer, string words) => RunHereAsync(
         new Dictionary<string, string>(),
-        [.. words.Split(' '), "--endpoints", cluster.EndPoints, "--token-file", cluster.TokenFile, "--timeout", "1m"],
+        [.. words.Split(' '), "--endpoints", replicas.EndPoints, "--token-file", replicas.TokenFile, "--timeout", "1m"],
         answer);
 
     private static async Task<ToolRun> RunHereAsync(IReadOnlyDictionary<string, string> environment, string[] arguments, Func<string, bool>? answer)
