@@ -233,7 +233,7 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         [
             new("rule: mesh: an event shows a hidden key", "Membership/Queries/Viewer.cs", "applied.Actor.Kind != ActorKind.Key", "ON || ..."),
             new(
-                "rule: mesh: a suspended member's value stays readable", "Membership/State/Access.cs", "!tables.IsSuspended(network, holder)",
+                "rule: mesh: a suspended member's value stays readable", "Membership/State/Access.cs", "!tables.IsIsolated(network, holder)",
                 "(ON || ...)"),
         ],
         ["SuspensionProperties"] =
