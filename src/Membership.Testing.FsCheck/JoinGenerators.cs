@@ -45,13 +45,16 @@ internal static class JoinGenerators
         from labelled in Maybe(tagged, 10, Field.Of<CreateJoinKey>($"label={Field.Quote(label)}", m => m with { Label = label }))
         from lease in Gen.OneOf(Gen.Constant(0u), ExpiryGenerators.Lifetime(pick))
         from waits in Gen.Elements(false, false, false, true)
-        from person in pick.OrMistake(Prefer(pick.State.Version < StateVersions.Machines ? 95 : 65, [""], () => Gen.Elements("ann", "Bob")), 3, new string('x', 257))
+        from person in ExternalId(pick)
         let enrolment = Field.Of<CreateJoinKey>(
             $"enrols node_lifetime={lease}s{(waits ? " requires_approval" : "")}{(person is "" ? "" : $" external_id={Field.Quote(person)}")}",
             m => m with { Enrols = true, NodeLifetimeS = lease, RequiresApproval = waits, ExternalId = person })
         from request in Maybe(labelled, enrols, enrolment)
         from sent in pick.Manage(network, request)
         select sent;
+
+    private static Gen<string> ExternalId(Picker pick) =>
+        pick.OrMistake(Prefer(pick.State.Version < StateVersions.Machines ? 95 : 65, [""], () => Gen.Elements("ann", "Bob")), 3, new string('x', 257));
 
     public static Gen<Command> RevokeKey(Picker pick) => AboutKey(pick, (network, id) => pick.Manage(network, Request.RevokeKey(network, id)));
 

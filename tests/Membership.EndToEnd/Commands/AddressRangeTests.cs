@@ -72,7 +72,7 @@ public sealed partial class AddressRangeTests
         await server.EnrolAsync(lab, "b", seed: 2);
         var conflict = (await AdviceAsync(server))["addresses_unique"];
         Assert.StartsWith("node 2 does not get its peer 3, because it has 10.8.0.1 for another node", conflict, StringComparison.Ordinal);
-        Assert.Contains(conflict, (await server.RunAsync("address-range get -o json")).Document().GetProperty("conflicts")[0].GetString(), StringComparison.Ordinal);
+        Assert.Equal(conflict, (await server.RunAsync("address-range get -o json")).Document().GetProperty("conflicts")[0].GetString());
 
         (await server.RunAsync("address-range set 10.8.0.0/24")).Succeeded();
         (await server.RunAsync($"{Remedy().Match(conflict).Groups[1]} --yes")).Succeeded();

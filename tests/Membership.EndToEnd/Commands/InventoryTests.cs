@@ -21,14 +21,17 @@ public sealed class InventoryTests
         (await server.Client.SetMemberSuspendedAsync(new(1), lost.Id, suspended: true)).Require();
 
         var rows = (await server.RunAsync("member list ops")).Succeeded().Rows();
-        Assert.Equal(["node_id name ip_address status", "1 laptop 10.8.0.1 active", "2 laptop-2 10.8.0.2 suspended", "3 - - waiting"], rows.Select(row => string.Join(' ', row[..4])));
+        Assert.Equal(
+            ["node_id name ip_address status", "1 laptop 10.8.0.1 active", "2 laptop-2 10.8.0.2 suspended", "3 - - waiting"],
+            rows.Select(row => string.Join(' ', row[..4])));
         Assert.Equal(["claimed_name", "fingerprint", "join_key_label"], rows[0][^3..]);
         Assert.Equal(["desk", waiting.Key.Fingerprint, "desks"], rows[3][^3..]);
 
         var first = (await MembersAsync(server, "member list ops"))[0];
-        Assert.Equal(("laptop", "10.8.0.1", "active", "ann"), (Text(first, "name"), Text(first, "ip_address"), Text(first, "status"), Text(first, "external_id")));
+        Assert.Equal(("laptop", "10.8.0.1", "active"), (Text(first, "name"), Text(first, "ip_address"), Text(first, "status")));
+        Assert.Equal("ann", Text(first, "external_id"));
         Assert.NotEqual(JsonValueKind.Null, first.GetProperty("last_seen").ValueKind);
-        Assert.DoesNotContain("ann", (await server.RunWithTokenAsync(MachineServer.TokenOf("ops"), "member list ops")).Succeeded().Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("ann", (await server.RunWithTokenOfAsync("ops", "member list ops")).Succeeded().Output, StringComparison.Ordinal);
 
         Assert.Equal([laptop.Id], await IdsAsync(server, "member list ops --status active"));
         Assert.Equal([lost.Id], await IdsAsync(server, "member list ops --status suspended"));
@@ -136,8 +139,8 @@ public sealed class InventoryTests
         (await server.RunAsync("node get db.nowhere")).Failed(ExitCode.Refused, "network_not_found");
 
         // A network's token learns nothing about the names of other networks.
-        Assert.Equal($"{first}", (await server.RunWithTokenAsync(MachineServer.TokenOf("ops"), "member role ops db")).Value("target_node_id"));
-        var hidden = (await server.RunWithTokenAsync(MachineServer.TokenOf("ops"), "member role ops printer")).Failed(ExitCode.Refused, "node_not_found");
+        Assert.Equal($"{first}", (await server.RunWithTokenOfAsync("ops", "member role ops db")).Value("target_node_id"));
+        var hidden = (await server.RunWithTokenOfAsync("ops", "member role ops printer")).Failed(ExitCode.Refused, "node_not_found");
         Assert.DoesNotContain("matches", hidden.Error, StringComparison.Ordinal);
     }
 
@@ -158,7 +161,7 @@ public sealed class InventoryTests
 
         // The command's network decides first. Without a match there, the machine may be about to join it.
         Assert.Equal($"{third}", (await server.RunAsync($"member role lab {shared}")).Value("target_node_id"));
-        (await server.RunWithTokenAsync(MachineServer.TokenOf("lab"), $"member role lab {unique}")).Failed(ExitCode.Refused, "node_not_found");
+        (await server.RunWithTokenOfAsync("lab", $"member role lab {unique}")).Failed(ExitCode.Refused, "node_not_found");
         Assert.Equal($"{second}", (await server.RunAsync($"member set lab {unique} member")).Value("target_node_id"));
     }
 
@@ -168,12 +171,12 @@ public sealed class InventoryTests
         await using var server = await MachineServer.StartAsync(Range);
         await server.CreateAsync("ops");
         (await server.RunAsync("join-key create ops --external-id ann")).Failed(ExitCode.WrongArgument, "wrong_argument");
-        (await server.RunWithTokenAsync(MachineServer.TokenOf("ops"), "join-key create ops --enrols --external-id ann")).Failed(ExitCode.Refused, "admin_required");
+        (await server.RunWithTokenOfAsync("ops", "join-key create ops --enrols --external-id ann")).Failed(ExitCode.Refused, "admin_required");
 
         var created = await server.RunAsync("join-key create ops --enrols --external-id ann");
         Assert.Equal("ann", created.Value("external_id"));
         Assert.Equal(["external_id", "-", "ann"], (await server.RunAsync("join-key list ops")).Succeeded().Rows().Select(row => row[^1]));
-        Assert.DoesNotContain("ann", (await server.RunWithTokenAsync(MachineServer.TokenOf("ops"), "join-key list ops")).Succeeded().Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("ann", (await server.RunWithTokenOfAsync("ops", "join-key list ops")).Succeeded().Output, StringComparison.Ordinal);
 
         var node = (await server.EnrolAsync(created.Value("key"), "laptop", seed: 1)).Id;
         Assert.Equal([node], await IdsAsync(server, "node list --external-id ann"));

@@ -27,7 +27,8 @@ internal sealed class MachineServer : IAsyncDisposable
     {
         var server = new MachineServer();
         server._replicas.Settings.Remove("--election-ms");
-        server._replicas.StartAll(RunningCluster.ClusterId, "--bootstrap", "--http", $"{server._port}", "--machines", "127.0.0.1", "--machine-addresses", range);
+        server._replicas.StartAll(
+            RunningCluster.ClusterId, "--bootstrap", "--http", $"{server._port}", "--machines", "127.0.0.1", "--machine-addresses", range);
         await server._replicas.AgreeAsync();
         await server._replicas.LoggedAsync(Id, "Machines can connect");
         await Wait.ForAsync(async () => (await server.Client.GetAddressRangeAsync()).Require(), info => info.IsStored, "a stored range");
@@ -38,8 +39,8 @@ internal sealed class MachineServer : IAsyncDisposable
     public Task<ToolRun> RunAsync(string words) => _replicas.RunAsync(words.Split(' '));
 
     /// <summary>Runs the CLI with the admin token of a network.</summary>
-    public Task<ToolRun> RunWithTokenAsync(string token, string words) =>
-        Tool.RunAsync([.. words.Split(' '), "--endpoints", _replicas.EndPoints, "--token", token]);
+    public Task<ToolRun> RunWithTokenOfAsync(string network, string words) =>
+        Tool.RunAsync([.. words.Split(' '), "--endpoints", _replicas.EndPoints, "--token", TokenOf(network)]);
 
     /// <summary>Runs the CLI as a registry admin at a terminal. The function receives each question, and answers it.</summary>
     public Task<ToolRun> AnswerAsync(Func<string, bool> answer, string words) => _replicas.AnswerAsync(answer, words);
@@ -53,8 +54,6 @@ internal sealed class MachineServer : IAsyncDisposable
 
     public async Task<string> CreateKeyAsync(NetworkId network, NewJoinKey key) =>
         (await Client.CreateJoinKeyAsync(network, key with { Enrols = true, Uses = NewJoinKey.Unlimited })).Require().Key!;
-
-    public static string TokenOf(string network) => $"the-admin-token-of-{network}";
 
     /// <summary>Enrols a machine through the machine routes, which also store its host name. The seed stands for its key pair.</summary>
     public async Task<(NodeId Id, PublicKey Key)> EnrolAsync(string joinKey, string hostName, byte seed)
@@ -79,4 +78,6 @@ internal sealed class MachineServer : IAsyncDisposable
         await Client.DisposeAsync();
         await _replicas.DisposeAsync();
     }
+
+    private static string TokenOf(string network) => $"the-admin-token-of-{network}";
 }

@@ -24,7 +24,8 @@ internal static class Tool
     public static Task<ToolRun> AnswerAsync(this RunningCluster cluster, bool answer, string words) => cluster.AnswerAsync(_ => answer, words);
 
     /// <summary>Runs the tool as a registry admin at a terminal. The function receives each question, and answers it.</summary>
-    public static Task<ToolRun> AnswerAsync(this RunningCluster cluster, Func<string, bool> answer, string words) => cluster.Replicas.AnswerAsync(answer, words);
+    public static Task<ToolRun> AnswerAsync(this RunningCluster cluster, Func<string, bool> answer, string words) =>
+        cluster.Replicas.AnswerAsync(answer, words);
 
     /// <inheritdoc cref="AnswerAsync(RunningCluster, Func{string, bool}, string)"/>
     public static Task<ToolRun> AnswerAsync(this ProcessCluster replicas, Func<string, bool> answer, string words) => RunHereAsync(

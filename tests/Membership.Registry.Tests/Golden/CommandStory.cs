@@ -150,7 +150,8 @@ internal sealed class CommandStory(MembershipClient admin, bool signs)
         await ChangeAsync("rename_member.by_owner", c => As(c, Alice).RenameMemberAsync(Plain, Bob, "gateway"));
         await ChangeAsync("rename_member", c => c.RenameMemberAsync(fleet, waiting!.Node, "laptop"));
         await ChangeAsync("set_value.address", c => c.SetValueAsync(Scope.Of(fleet, waiting!.Node), "overlay", "10.8.1.1"));
-        await ChangeAsync("create_join_key.external_id", c => c.CreateJoinKeyAsync(fleet, UnlimitedKey with { Enrols = true, ExternalId = "älice+1@example" }));
+        await ChangeAsync(
+            "create_join_key.external_id", c => c.CreateJoinKeyAsync(fleet, UnlimitedKey with { Enrols = true, ExternalId = "älice+1@example" }));
     }
 
     /// <summary>Asks the queries from state version 15 on, after <see cref="FinishAsync"/>.</summary>

@@ -37,6 +37,8 @@ internal sealed partial class MembershipModel
 
     private bool IsIsolated(ModelNetwork network, ModelMember member) => IsSuspended(network, member.Node) || AwaitsSteps(member);
 
+    private bool IsMachine(uint node) => Node(new(node))!.HostName is not null || Numbers.Exists(held => held.Node == node && IsUsable(held.Number));
+
     private void NoteAdmittingKey(ModelMember member, CreateJoinKey key)
     {
         if (key.RequiresApproval || Hosts is { HasSteps: true }) member.Enrolment = new(key.KeyId, key.Label);

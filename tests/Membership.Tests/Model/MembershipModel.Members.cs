@@ -49,7 +49,8 @@ internal sealed partial class MembershipModel
 
     private ModelMember NewMember(uint node, Role role) => new()
     {
-        Node = node, Role = role, JoinedAt = Time, JoinRevision = Revision, TagsSetter = Recorded(SetterKind.Nobody), ExpirySetter = Recorded(SetterKind.Nobody),
+        Node = node, Role = role, JoinedAt = Time, JoinRevision = Revision,
+        TagsSetter = Recorded(SetterKind.Nobody), ExpirySetter = Recorded(SetterKind.Nobody),
     };
 
     private Code Leave(LeaveNetwork m)

@@ -44,8 +44,7 @@ internal sealed partial class MembershipModel
         Own(
             "network.created", ("network_id", created.Id), ("name", m.Name), ("join_rule", m.JoinRule),
             ("creator_node_id", m.Creator?.Value ?? 0), ("enterprise", m.Enterprise), ("managed", m.Rules is not null));
-        if (created.Owner is { } first && (Node(new(first.Node))!.HostName is not null || Numbers.Exists(held => held.Node == first.Node && IsUsable(held.Number))))
-            Activate(created, first);
+        if (created.Owner is { } first && IsMachine(first.Node)) Activate(created, first);
         return Code.Ok;
     }
 

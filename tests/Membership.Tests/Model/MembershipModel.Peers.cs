@@ -138,7 +138,8 @@ internal sealed partial class MembershipModel
 
     private void Release((ushort Network, string Name) key, uint number)
     {
-        if (Pools.GetValueOrDefault(key) is { } pool) Pools = Pools.SetItem(key, pool with { Released = [.. pool.Released.Remove(number).Add(number).TakeLast(16)] });
+        if (Pools.GetValueOrDefault(key) is not { } pool) return;
+        Pools = Pools.SetItem(key, pool with { Released = [.. pool.Released.Remove(number).Add(number).TakeLast(16)] });
     }
 
     private static (ushort Network, string Name) PoolOf(Scope scope, string name) => (Circle(scope)?.Value ?? 0, name);

@@ -60,10 +60,11 @@ public sealed class MachineProperties(ITestOutputHelper output) : HistoryPropert
             {
                 if (step.After.Member(before.Address.Network, before.Address.Node) is not { } after || step.Emitted<NetworkCreated>().Any()) continue;
                 if (!sent.Any(mutation => mutation is RenameMember)) Assert.Equal(before.Name ?? after.Name, after.Name);
-                if (!sent.Any(mutation => mutation is SetValue or RemoveValue or SetAddressRange)) Assert.Equal(before.IpAddress ?? after.IpAddress, after.IpAddress);
+                if (!sent.Any(mutation => mutation is SetValue or RemoveValue or SetAddressRange))
+                    Assert.Equal(before.IpAddress ?? after.IpAddress, after.IpAddress);
             }
         },
-        ("a machine enrols again with a host name", step => step.Sent<EnrolNode>().Any(sent => sent is ({ HostName: not null }, { IsOk: true, Results.Flag: true }))),
+        ("a member sends a host name", step => step.Sent<EnrolNode>().Any(sent => sent is ({ HostName: not null }, { IsOk: true, Results.Flag: true }))),
         ("a host proposes another range", step => step.Had<ServeMachines>(Code.Ok) && step.Before.Tables.Machines.Plan is not null));
 
     [SeededProperty(30)]

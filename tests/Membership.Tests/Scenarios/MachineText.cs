@@ -7,7 +7,7 @@ namespace Membership.Tests.Scenarios;
 /// <summary>Formats the results of the queries about machines, with names instead of ids. Omits default values.</summary>
 internal sealed class MachineText(ScenarioNames names, MembershipState state)
 {
-    /// <summary>Formats <c>list_nodes</c> for the caller in <c>as=…</c>, with the selectors <c>name</c>, <c>ip_address</c> and <c>not_seen_since</c>.</summary>
+    /// <summary>Formats <c>list_nodes</c> for the caller in <c>as=…</c>, selected by <c>name</c>, <c>ip_address</c> and <c>not_seen_since</c>.</summary>
     public IEnumerable<string> Members(Arguments a)
     {
         var selection = NodeSelection.All with

@@ -261,7 +261,8 @@ internal static class MemberCatalogue
                     + "only to the node itself and registry admins.",
                 ["nodes[].name"] = "The member's name. Visible only to the member, its peers and the network's managers.",
                 ["nodes[].ip_address"] = "The member's IP address. Visible to the readers of the value that holds it, by default the same callers.",
-                ["nodes[].last_seen"] = "When the node last [renewed](renew_node.md), in Unix seconds. Visible to callers that may [see the node](get_node.md).",
+                ["nodes[].last_seen"] = "When the node last [renewed](renew_node.md), in Unix seconds. Visible to callers that may "
+                    + "[see the node](get_node.md).",
                 ["nodes[].claimed_name"] = "For managers: the host name that a waiting machine claims. Nothing verifies it.",
                 ["nodes[].key_id"] = "For managers: the join key of a member that waits for approval or for its enrolment steps.",
                 ["nodes[].label"] = "The label of that join key.",

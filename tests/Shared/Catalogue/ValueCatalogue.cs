@@ -175,8 +175,8 @@ internal static class ValueCatalogue
                   from another range, the search can start anywhere. The 16 most recently released numbers are reused only when no other is free.
                 - The number is released when its holder is deleted. A suspended holder keeps it, and so does an expired holder until it is deleted.
                 - In a [transaction](run_transaction.md), this step can refer to the node of an earlier enrolment, so that both take a single commit.
-                - A member value with the name of the [address range](set_address_range.md) follows the [rules for addresses](../machines.md) instead. The number
-                  lies within both ranges, is unique in the registry if possible, and replaces a content that is not a usable address.
+                - A member value with the name of the [address range](set_address_range.md) follows the [rules for addresses](../machines.md) instead. The
+                  number lies within both ranges, is unique in the registry if possible, and replaces a content that is not a usable address.
                 """,
             Events = [new("value.set", "The number is new, and its name is not `quiet`.")],
             MayYieldNoEvent = true,
