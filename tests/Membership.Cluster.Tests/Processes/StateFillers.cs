@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Net;
 using Membership.State;
 
 namespace Membership.Cluster.Tests.Processes;
@@ -50,6 +51,16 @@ internal static class StateFillers
         [RecordKind.KeptExpiry] = InSteps(Networks(1_000, id => Others(id).SelectMany(node => AddGuestAndKick(id, node)))),
         [RecordKind.Pool] = InSteps(Count(PoolNames).Select(i => (Mutation)new DeclareValue(new(LongName(i)) { Unique = true }))
             .Concat(Networks(1_000, id => Count(PoolNames).SelectMany(i => AllocateAndRelease(Scope.Of(id, new(id.Value)), LongName(i)))))),
+
+        // A state has one such record. With it, each member has an address and its index entries.
+        [RecordKind.MachineSettings] = InSteps(Networks(1_000, id => Others(id).Select(node => new SetMember(id, node, Role.Member)))
+            .Prepend(new SetAddressRange(IPNetwork.Parse("10.0.0.0/8")))),
+        [RecordKind.Seen] = InSteps(NewNodes(node => [new RenewNode(node)])),
+        [RecordKind.Claim] = InSteps(NewNodes(node => [new ClaimHostName(node, LongName(node.Value))])),
+        [RecordKind.MemberName] = InSteps(Networks(1_000, id => Others(id).SelectMany(node => AddAndRename(id, node)))),
+        [RecordKind.PendingEnrolment] = InSteps(Networks(1_000, id => Others(id).Select(node => (Mutation)new JoinWithKey(node, id, 1, Verifier.Mac))
+            .Prepend(new CreateJoinKey(id, 1, Verifier) { Uses = 0, Label = "a label" }))
+            .Prepend(new ServeMachines(new("address.number", Range: null, IsChosen: true, HasSteps: true)))),
     };
 
     public static IEnumerable<Proposal> Preparation => InSteps(Count(Nodes).Select(i => new RegisterNode(KeyOf(i, 0))), client: 1);
@@ -81,6 +92,9 @@ internal static class StateFillers
 
     private static Mutation[] AddAndSuspend(NetworkId network, NodeId node) =>
         [new SetMember(network, node, Role.Member), new SetMemberSuspended(network, node, Suspended: true)];
+
+    private static Mutation[] AddAndRename(NetworkId network, NodeId node) =>
+        [new SetMember(network, node, Role.Member), new RenameMember(network, node, $"machine-{node}")];
 
     private static Mutation[] AddGuestAndKick(NetworkId network, NodeId node) =>
         [new SetMember(network, node, Role.Member), new SetMemberExpiry(network, node, Day), new KickMember(network, node)];

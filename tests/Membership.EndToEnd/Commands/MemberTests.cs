@@ -42,11 +42,12 @@ public sealed class MemberTests(RunningCluster cluster)
         var (network, owner) = await cluster.CreateAsync();
         var member = await cluster.JoinAsync(network);
         var table = (await cluster.RunAsync(member, $"member list {network}")).Succeeded().Rows();
-        Assert.Equal(["node_id", "address", "role", "member_tags", "task_exec", "joined_at", "expires_at"], table[0]);
-        Assert.Equal([$"{owner.Id}", $"{new NodeAddress(network, owner.Id)}", "owner"], table[1][..3]);
+        Assert.Equal(["node_id", "name", "ip_address", "status", "last_seen", "role", "member_tags", "expires_at", "external_id"], table[0]);
+        Assert.Equal([$"{owner.Id}", "-", "-", "active", "-", "owner"], table[1][..6]);
         Assert.Equal($"{member.Id}", table[2][0]);
         var document = (await cluster.RunAsync($"member list {network} -o json")).Document();
         Assert.Equal(["owner", "member"], document.GetProperty("nodes").EnumerateArray().Select(node => node.GetProperty("role").GetString()!));
+        Assert.Equal($"{new NodeAddress(network, owner.Id)}", document.GetProperty("nodes")[0].GetProperty("address").GetString());
     }
 
     [Fact]

@@ -16,13 +16,13 @@ public sealed class RedirectedPromptTests
     private const string SeedRestore = "snapshot restore SEED --data EMPTY --cluster-id next --replica-id b --replicas REPLICAS";
 
     // Without a terminal, these proceed.
-    private static readonly string[] Unattended = ["member suspend 1 2", "node suspend 2", "network peer-rules 1 --nobody"];
+    private static readonly string[] Unattended = ["member suspend 1 2", "node suspend 2", "network peer-rules 1 --nobody", "member approve 1 3"];
 
     private static readonly string[] Online =
     [
         "apply PLAN", "audit --to PLAN", "export PLAN", "snapshot save PLAN", "cluster remove b", "cluster correct-time", "cluster confirm-time",
         "member kick 1 2", "member leave 1 2", "member transfer-ownership 1 2", "network delete 1", "node deregister 2", "secret retire SECRET",
-        "signing-key rotate --revoke", "value remove name --of 2", .. Unattended,
+        "signing-key rotate --revoke", "value remove name --of 2", "address-range set 10.9.0.0/24", .. Unattended,
     ];
 
     private static readonly string[] Offline =
@@ -98,6 +98,11 @@ public sealed class RedirectedPromptTests
 
         (await replicas.RunAsync("network", "create", "ops", "--owner", "1", "--enterprise")).Succeeded();
         (await replicas.RunAsync("member", "set", "1", "2", "member")).Succeeded();
+        (await replicas.RunAsync("address-range", "set", "10.8.0.0/24")).Succeeded();
+
+        using var waiting = Cli.Connections.KeyFile.Create(Path.Combine(replicas.Folder, "key-waiting"));
+        var joinKey = (await client.CreateJoinKeyAsync(new(1), new() { Enrols = true, RequiresApproval = true })).Require();
+        (await client.EnrolNodeAsync(waiting, joinKey.Key!)).Require();
     }
 
     private static async Task<Dictionary<string, string>> PrepareFilesAsync(ProcessCluster replicas)
