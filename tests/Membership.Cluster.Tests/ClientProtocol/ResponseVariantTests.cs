@@ -138,9 +138,10 @@ public sealed class ResponseVariantTests(ITestOutputHelper output)
         static string Member(int node, string role, string tags) =>
             $$"""{"node_id":{{node}},"address":"2:0002.0000.000{{node}}","role":"{{role}}","member_tags":{{tags}},"task_exec":{{(node == 1 ? "true" : "false")}},"joined_at":"*"}""";
         const string Tags = """ ["a","b"],"tags_set_by":"node:2" """;
+        const string OfAlice = """ [],"external_id":"Alice@x" """, OfBob = """ [],"external_id":"BOB@x" """;
         await AdminAsync(
             "list_nodes",
-            $""" "network_id":{net},"nodes":[{Member(1, "owner", "[]")},{Member(2, "admin", "[]")},{Member(3, "member", Tags)}] """,
+            $""" "network_id":{net},"nodes":[{Member(1, "owner", OfAlice)},{Member(2, "admin", OfBob)},{Member(3, "member", Tags)}] """,
             ("network_id", net));
     }
 

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Reflection;
 using System.Text;
 using Membership.Client;
@@ -58,8 +59,18 @@ internal sealed class ArgumentPicker(int seed, IReadOnlyList<CreatedJoinKey> key
     private NodeSelection Selection()
     {
         var (key, externalId) = (Any(NodeKeys).PublicKey, Text("one", "ONE") is { Length: > 0 } text ? text : "two");
-        return Any(NodeSelection.All, new(key), new(externalId), new(key, externalId)) with { Exact = Any(true, false) };
+        var ofMachines = NodeSelection.All with
+        {
+            Network = Any(NetworkId.Backbone, Network()),
+            Node = Any(null, null, (NodeId?)Node()),
+            Name = Any(null, Text("one", "two")),
+            IpAddress = Any(null, null, Text("10.8.0.1", "fd00::1")),
+            NotSeenSince = Any<DateTimeOffset?>(null, DateTimeOffset.UnixEpoch.AddYears(Any(-1, 1, 130))),
+        };
+        return Any(NodeSelection.All, ofMachines, new(key), new(externalId), new(key, externalId)) with { Exact = Any(true, false) };
     }
+
+    private IPNetwork? Range() => Usually(Any("10.8.0.0/30", "10.8.0.0/16", "fd00::/64"), null, "10.8.0.0/31") is { } text ? IPNetwork.Parse(text) : null;
 
     private TimeSpan? Lifetime() => Usually<TimeSpan?>(Any(null, (TimeSpan?)TimeSpan.FromHours(1.0001)), TimeSpan.FromTicks(-1), TimeSpan.FromDays(100_000));
 
@@ -113,6 +124,7 @@ internal sealed class ArgumentPicker(int seed, IReadOnlyList<CreatedJoinKey> key
         nameof(NodeKey) => Any(NodeKeys),
         nameof(Role) => Word<Role>(),
         nameof(JoinRule) => Word<JoinRule>(),
+        nameof(IPNetwork) => Range(),
         nameof(TimeSpan) => Lifetime(),
         nameof(Membership.Expiry) => Expiry(),
         nameof(QueryOptions) or nameof(ListOptions) => Any(null, Options()),
@@ -134,6 +146,7 @@ internal sealed class ArgumentPicker(int seed, IReadOnlyList<CreatedJoinKey> key
             MemberLifetime = Lifetime(),
             Enrols = Usually(true, false),
             NodeLifetime = Lifetime(),
+            ExternalId = Any(null, null, Text("one")),
         },
         nameof(Enrolment) => Enrolment.Create(Any(NodeKeys), (string?)For(typeof(string), "key") ?? "", Usually(Handlers.ReplicaHost.ClusterId, "other")),
         nameof(ValueDeclaration) => new ValueDeclaration(Text("one", "two")!)

@@ -128,8 +128,8 @@ public sealed class TransactionProperties(ITestOutputHelper output) : HistoryPro
                 ? $"{member.Role} {string.Join(',', member.Tags)} {state.Tables.Suspensions.ContainsKey(new(node, id))}"
                 : null,
 
-            // A caller that confirms a setting becomes its setter, which is not a change.
-            { Scope.Node: { } id } => admin.GetNode(id).Answer is { } node ? $"{node with { LifetimeSetBy = null }}" : null,
+            // A caller that confirms a setting becomes its setter, which is not a change. Neither is a renewal.
+            { Scope.Node: { } id } => admin.GetNode(id).Answer is { } node ? $"{node with { LifetimeSetBy = null, LastSeen = null }}" : null,
             { Scope.Network: { } id } when admin.GetNetwork(id).Answer is { } network =>
                 $"{network with { Members = 0 }} {credentials.JoinToken(id)?.Version} {credentials.AdminToken(id)?.Version}"
                 + $" {string.Join(',', network.Policy.AllowedPorts)} {Convert.ToHexString(admin.GetExprPolicy(id).Answer!.Document?.ToArray() ?? [])}"

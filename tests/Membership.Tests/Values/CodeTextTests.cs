@@ -92,6 +92,8 @@ public sealed class CodeTextTests
         suspended: cannot
         range_full: cannot
         approval_pending: cannot
+        member_name_invalid: required
+        member_name_taken: already
         replica_not_found: not found
         replica_in_use: already
         replica_not_ready: cannot
