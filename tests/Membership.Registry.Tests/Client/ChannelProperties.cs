@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Net;
 using System.Reflection;
 using FsCheck;
 using FsCheck.Fluent;
@@ -101,7 +102,7 @@ public sealed class ChannelProperties
         DateTimeOffset time => time.Ticks % TimeSpan.TicksPerSecond == 0 && time.Offset == TimeSpan.Zero ? "whole seconds" : "a fraction",
         uint number and > 1_000 and < int.MaxValue => $"a key id of {number.GetType().Name}",
         ReadOnlyMemory<byte> bytes => Convert.ToHexString(bytes.Span),
-        string or Enum or TimeSpan or PageCursor or NodeId or NetworkId or PublicKey or IConvertible => $"{value.GetType().Name} {value}",
+        string or Enum or TimeSpan or PageCursor or NodeId or NetworkId or PublicKey or IPNetwork or IConvertible => $"{value.GetType().Name} {value}",
         KeyValuePair<string, object> pair => $"{pair.Key}={Describe(pair.Key, pair.Value)}",
         IEnumerable<JoinKeyInfo> byRandomId => string.Join(", ", byRandomId.Select(Describe).Order(StringComparer.Ordinal)),
         IEnumerable items => $"{value.GetType().Name}[{string.Join(", ", items.Cast<object>().Select(Describe))}]",
