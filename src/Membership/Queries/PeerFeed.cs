@@ -36,7 +36,7 @@ internal sealed class PeerFeed(PeerSample? sample, int pageBytes, int lossBytes 
         var isSameSight = _sent is not null && last.Basis == next.Basis;
         if (isSameSight && named is [] && last.ListedUntil.IsNobody && !HasBacklog) return PeerPage.Idle(next);
 
-        shared.MoveTo(view, next with { Basis = PeerStream.HeirsOf(view) }, readEvents);
+        shared.MoveTo(view, next with { Basis = PeerStream.SharedBasisOf(view) }, readEvents);
         var nodes = shared.CopyMembers(view);
         var sight = isSameSight ? _sent! with { Nodes = nodes } : SentSight.Of(view, nodes);
         var suspects = Sample(view, shared, last, FindSuspects(view, last, next, named, sight));

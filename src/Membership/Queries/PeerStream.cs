@@ -49,7 +49,7 @@ internal static class PeerStream
         var changed = cursor is not null && CanResume(view, last, next) ? shared.FindChanged(view, last, readEvents) : null;
         if (changed is [] && last.ListedUntil.IsNobody) return PeerPage.Idle(next);
 
-        shared.MoveTo(view, next with { Basis = HeirsOf(view) }, readEvents);
+        shared.MoveTo(view, next with { Basis = SharedBasisOf(view) }, readEvents);
         var (peers, removed) = (new List<SharedPeer>(changed?.Length ?? 0), ImmutableArray.CreateBuilder<NodeId>(0));
         foreach (var suspect in changed ?? [])
         {
@@ -111,8 +111,9 @@ internal static class PeerStream
     public static SeenNode[]? FindSeen(PeerView view, SharedPeers shared) =>
         !view.Sights.IsEmpty && !view.Sights.Any(static sight => sight.IsAll) && view.Colliding.IsEmpty ? shared.CopyMembers(view) : null;
 
-    /// <summary>Returns a hash of the successors of expired owners, which show their new role before an event reports it.</summary>
-    public static ulong HeirsOf(PeerView view) => view.Networks.Aggregate(0UL, (basis, network) => Add(basis, view.State.Tables.HeirOf(network).Number));
+    /// <summary>Returns a hash of the facts that change peers without an event. The successor of an expired owner shows its role before one reports it.</summary>
+    public static ulong SharedBasisOf(PeerView view) =>
+        view.Networks.Aggregate(AddSteps(0, view.State), (basis, network) => Add(basis, view.State.Tables.HeirOf(network).Number));
 
     /// <summary>Returns the first expiry in the node's networks after a time, in Unix ms; null when the clock alone changes nothing.</summary>
     /// <remarks>It may omit leases. Only a log entry expires a lease, and that entry wakes the stream.</remarks>
@@ -148,7 +149,7 @@ internal static class PeerStream
             basis = AddStrangers(basis, view, network);
         }
 
-        return (uint)AddColliding(basis, view.Colliding);
+        return (uint)AddSteps(AddColliding(basis, view.Colliding), state);
     }
 
     // Every replica must add them in the same order, whichever of them it has indexed.
@@ -183,6 +184,9 @@ internal static class PeerStream
         foreach (var (number, node, network) in colliding) basis = Add(Add(basis, (ulong)number << 32 | node.Number), network.Value);
         return basis;
     }
+
+    // When a host first reports enrolment steps, the members that were approved since the upgrade lose their peers without an event.
+    private static ulong AddSteps(ulong basis, MembershipState state) => state.Tables.Machines.Settings is { HasSteps: true } ? Add(basis, 1UL) : basis;
 
     private static ulong Add(ulong basis, ImmutableArray<string> tags)
     {
