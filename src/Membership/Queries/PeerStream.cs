@@ -111,7 +111,9 @@ internal static class PeerStream
     public static SeenNode[]? FindSeen(PeerView view, SharedPeers shared) =>
         !view.Sights.IsEmpty && !view.Sights.Any(static sight => sight.IsAll) && view.Colliding.IsEmpty ? shared.CopyMembers(view) : null;
 
-    /// <summary>Returns a hash of the facts that change peers without an event. The successor of an expired owner shows its role before one reports it.</summary>
+    /// <summary>
+    /// Returns a hash of the facts that change peers without an event. The successor of an expired owner shows its role before one reports it.
+    /// </summary>
     public static ulong SharedBasisOf(PeerView view) =>
         view.Networks.Aggregate(AddSteps(0, view.State), (basis, network) => Add(basis, view.State.Tables.HeirOf(network).Number));
 
