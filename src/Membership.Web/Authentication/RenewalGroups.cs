@@ -50,7 +50,7 @@ internal sealed class RenewalGroups(TimeProvider time)
 
         async Task EndAsync()
         {
-            await Task.WhenAny(Task.Delay(wait, time), Task.Delay(TimeSpan.FromMilliseconds(PeriodMs), Backstop));
+            await Task.Delay(wait, time).WaitAsync(TimeSpan.FromMilliseconds(PeriodMs), Backstop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             group.TrySetResult();
         }
     }
