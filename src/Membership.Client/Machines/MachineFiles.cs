@@ -133,7 +133,8 @@ internal sealed class MachineFiles
     private static bool IsLocked(IOException e) =>
         e.HResult == (OperatingSystem.IsLinux() ? 11 : OperatingSystem.IsWindows() ? unchecked((int)0x80070020) : 35);
 
-    private IOException InUse(Exception? inner) => new($"Cannot lock {_folder}, because another agent uses it. Stop that, or give each its own folder.", inner);
+    private IOException InUse(Exception? inner) =>
+        new($"Cannot lock {_folder}, because another agent uses this folder. Stop it, or give each agent its own.", inner);
 
     [System.Runtime.Versioning.SupportedOSPlatform("linux")]
     private bool IsSharedByRoot()

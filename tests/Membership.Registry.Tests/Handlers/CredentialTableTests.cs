@@ -67,6 +67,10 @@ public sealed class CredentialTableTests
         set_member_suspended    signature_required network_not_found
         set_node_suspended      admin_required     admin_required
         allocate_value          signature_required not_authorized
+        approve_member          signature_required network_not_found
+        rename_member           signature_required network_not_found
+        set_address_range       admin_required     admin_required
+        get_address_range       admin_required     admin_required
         list_join_keys          signature_required network_not_found
         list_removals           signature_required network_not_found
         list_join_requests      signature_required network_not_found

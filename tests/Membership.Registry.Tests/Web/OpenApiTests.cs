@@ -177,8 +177,8 @@ public sealed class OpenApiTests(SharedReplica shared)
             "ports" or "texts" or "actions" or "pairs" or "roles" or "steps" or "conditions" => JsonSchemaType.Array,
             "document" or "clearable" => JsonSchemaType.Object | JsonSchemaType.String,
             "member" or "inbox" => JsonSchemaType.Integer | JsonSchemaType.String,
-            "text" or "action" or "token" or "request_id" or "settled" or "consistency" or "access" or "value" or "role" or "join_key" or "public_key" =>
-                JsonSchemaType.String,
+            "text" or "action" or "token" or "request_id" or "settled" or "consistency" or "access" or "value" or "role" or "join_key" or "public_key"
+                or "range" => JsonSchemaType.String,
             _ => JsonSchemaType.Integer,
         };
     }
