@@ -59,17 +59,15 @@ public sealed class WebTests
         Assert.Equal(HttpStatusCode.Conflict, await PublishAsync(machines[1], "192.0.2.2:51820"));
         await ExpectPeerAsync(", 100.64.0.1/32");
 
-        // An admin moves the first machine, which then enrols again. A text that is not a number of the range gives it no IPv4 address.
+        // An admin moves the first machine, which then enrols again. An address that is not in the range is rejected.
         var first = Scope.Of(office, new(2));
         (await cluster.Client.SetValueAsync(first, "wireguard.number", "4194302")).Require();
         (await machines[0].PostAsJsonAsync("/enrol", Enrolment.Create(keys[0], joinKey, "test"))).EnsureSuccessStatusCode();
         await ExpectPeerAsync(", 100.127.255.254/32");
-        foreach (var text in new[] { "0", "4194303", "02", "100.64.0.9" })
-        {
-            (await cluster.Client.SetValueAsync(first, "wireguard.number", text)).Require();
-            Assert.Contains("\"node\":2", await EnrolAgainAsync(), StringComparison.Ordinal);
-            await ExpectPeerAsync("");
-        }
+        foreach (var text in new[] { "0", "4194303", "02", "10.0.0.9" })
+            Assert.Equal(Code.ValueInvalid, (await cluster.Client.SetValueAsync(first, "wireguard.number", text)).Code);
+        (await cluster.Client.SetValueAsync(first, "wireguard.number", "100.64.0.9")).Require();
+        await ExpectPeerAsync(", 100.64.0.9/32");
 
         // Under either kind of suspension, the machine learns of it and cannot replace its tunnel.
         Func<bool, Transaction>[] suspensions =
@@ -80,7 +78,7 @@ public sealed class WebTests
             Assert.Contains("\"code\":\"suspended\"", await EnrolAgainAsync(), StringComparison.Ordinal);
             Assert.Equal(HttpStatusCode.Forbidden, await PublishAsync(machines[0], "192.0.2.66:51820"));
             (await cluster.Client.RunTransactionAsync(suspend(false))).Require();
-            await ExpectPeerAsync("");
+            await ExpectPeerAsync(", 100.64.0.9/32");
         }
 
         (await cluster.Client.KickMemberAsync(office, new(2))).Require();
