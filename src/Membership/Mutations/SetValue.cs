@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using System.Globalization;
 using System.Text.Unicode;
-using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
 using Membership.State;
@@ -63,36 +62,14 @@ public sealed record SetValue(Scope Scope, string Name, ValueContent Content) : 
 
         c.Results = new() { Existed = c.State.Tables.Values.Rows.ContainsKey(new(Scope, Name)) };
         var plan = c.State.Tables.Machines.Plan;
-        if (plan?.ValueName != Name || Scope is not { Network: { } network, Node: { } node }) return Store(c, declaration, WriterOf(c), command);
+        if (plan?.ValueName != Name || Scope is not { Network: { } network, Node: { } node }) return Store(Content);
 
         if (plan.Read(Content) is not { } number) return Code.ValueInvalid;
         if (number == Addresses.NumberOf(c.State.Tables, plan, network, node)) return Code.Ok;
         if (Addresses.FindCollision(c.State.Tables, network, node, number) is not null) return Code.ValueTaken;
-        return (this with { Content = number.ToString(NumberFormatInfo.InvariantInfo) }).Store(c, declaration, WriterOf(c), command);
-    }
+        return Store(number.ToString(NumberFormatInfo.InvariantInfo));
 
-    /// <summary>Stores valid content, if it is unique where it must be, and there is capacity for it.</summary>
-    internal Code Store(MutationContext c, ValueDeclaration? declaration, ulong writer, MutationKind command)
-    {
-        var (values, key) = (c.State.Tables.Values, new ValueKey(Scope, Name));
-        var exists = values.Rows.TryGetValue(key, out var old);
-        if (exists && old.Content == Content) return Code.Ok;
-
-        var bytes = Content.Bytes.ToArray();
-        if (declaration is { Unique: true } && values.Unique.TryGetValue(UniqueKey.Of(key, bytes), out var place) && place != key.Place) return Code.ValueTaken;
-        if (!exists && IsScopeFull(c)) return Code.TooManyValues;
-        var row = new ValueRow(Content.Kind, bytes, c.Revision) { Writer = writer };
-        if (!HasRoom(c, row, exists ? old : null))
-        {
-            // A replacement that is not larger always passes. Without room in its writer's share, it stays in the share of the former writer.
-            if (!exists || bytes.Length > old.Bytes.Length) return Code.ValuesFull;
-            if (c.StateVersion >= StateVersions.Shares && row.Writer != 0) row = row with { Writer = old.Writer };
-        }
-
-        c.State.PutValue(key, row);
-        if (declaration is not { Quiet: true }) c.Emit(new ValueSet(Scope, Name));
-        else if (c.IsAudited) c.Emit(new RequestRecorded(command.ToText(), Scope) { Name = Name });
-        return Code.Ok;
+        Code Store(ValueContent stored) => new ValueWrite(Scope, Name, stored).Store(c, declaration, WriterOf(c), command.ToText());
     }
 
     private static ulong WriterOf(MutationContext c) => c.Actor.Kind switch
@@ -102,17 +79,6 @@ public sealed record SetValue(Scope Scope, string Name, ValueContent Content) : 
         ActorKind.NetworkAdmin => new ValueKey(c.Actor.Network, "").Place,
         _ => 0,
     };
-
-    // The last eighth of the room is left to admins.
-    private bool HasRoom(MutationContext c, in ValueRow row, ValueRow? old)
-    {
-        var (size, max, share) = (ValueRow.SizeOf(Name, row.Bytes.Length), c.Limits.ValuesBytesMax, c.State.Header.Limit.CallerBytesMax);
-        var freed = old is { } former ? ValueRow.SizeOf(Name, former.Bytes.Length) : 0;
-        ref readonly var values = ref c.State.Tables.Values;
-        if (row.Writer == 0 || share == 0) return values.Bytes + size - freed <= max;
-        var own = values.BytesOf(row.Writer) + size - (old?.Writer == row.Writer ? freed : 0);
-        return values.Bytes + size - freed <= max - (max / 8) && own <= RecordShares.OfValues(c.State);
-    }
 
     private Code CheckContent(Limits limits, ValueDeclaration? declaration)
     {
@@ -128,12 +94,5 @@ public sealed record SetValue(Scope Scope, string Name, ValueContent Content) : 
             _ => Content.Kind == ValueKind.Bytes,
         };
         return isValid ? Code.Ok : Code.ValueInvalid;
-    }
-
-    // The cluster never ends, so its values need no limit that bounds the work of their removal.
-    private bool IsScopeFull(MutationContext c)
-    {
-        var (from, to) = ValueKey.RangeOf(Scope);
-        return !Scope.IsCluster && c.State.Tables.Values.Rows.CountBetween(from, to) >= c.Limits.ScopeValuesMax;
     }
 }

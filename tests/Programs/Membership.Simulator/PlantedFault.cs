@@ -248,7 +248,7 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         ["NumberProperties"] =
         [
             new("rule: mesh: the search does not wrap", "Membership/State/Numbers.cs", "FindFirstFree(taken, first, last)", "(ON ? null : ...)"),
-            new("rule: mesh: a number has two holders", "Membership/Mutations/SetValue.cs", "place != key.Place", "!ON && ..."),
+            new("rule: mesh: a number has two holders", "Membership/Mutations/Rules/ValueWrite.cs", "place != key.Place", "!ON && ..."),
             new("rule: mesh: a released number returns at once", "Membership/State/Numbers.cs", "!released.Contains(free)", "ON || ..."),
         ],
         ["RoomProperties"] =

@@ -62,8 +62,8 @@ internal static class Activation
         if (Addresses.Choose(t, plan, network, node, first, last) is not { } number) return Code.RangeFull;
 
         var isKnown = t.Machines.Holders.CountBetween(new(number, node, default), new(number, new(node.Number + 1), default)) > 0;
-        var value = new SetValue(Scope.Of(network, node), plan.ValueName, number.ToString(NumberFormatInfo.InvariantInfo));
-        if (value.Store(c, t.Values.DeclarationOf(plan.ValueName), writer: 0, MutationKind.AllocateValue) is var code and not Code.Ok) return code;
+        var value = new ValueWrite(Scope.Of(network, node), plan.ValueName, number.ToString(NumberFormatInfo.InvariantInfo));
+        if (value.Store(c, t.Values.DeclarationOf(plan.ValueName), writer: 0, "allocate_value") is var code and not Code.Ok) return code;
         if (isKnown) return Code.Ok;
 
         var pool = Addresses.PoolOf(plan);
