@@ -178,7 +178,7 @@ public sealed class OpenApiTests(SharedReplica shared)
             "document" or "clearable" => JsonSchemaType.Object | JsonSchemaType.String,
             "member" or "inbox" => JsonSchemaType.Integer | JsonSchemaType.String,
             "text" or "action" or "token" or "request_id" or "settled" or "consistency" or "access" or "value" or "role" or "join_key" or "public_key"
-                or "range" => JsonSchemaType.String,
+                or "range" or "ip_address" => JsonSchemaType.String,
             _ => JsonSchemaType.Integer,
         };
     }
