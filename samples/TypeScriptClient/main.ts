@@ -72,7 +72,9 @@ async function readPage(lastId?: string) {
 
 const first = await readPage();
 const second = await readPage(first.id);
-const actions = [first, second].flatMap(({ page }) => page.events ?? []).map(event => event.action);
+
+// A page holds all events of a write. On a server with machine routes, the join also sets the member's IP address.
+const actions = [first, second].map(({ page }) => page.events?.[0]?.action);
 assert.deepEqual(actions, ["network.created", "network.joined"]);
 console.log(`The events were ${actions.join(" and ")}.`);
 
