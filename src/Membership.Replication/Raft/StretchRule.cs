@@ -23,6 +23,9 @@ internal sealed class StretchRule(MembershipReplicaOptions options)
     /// <summary>The time for which one leader must lead before the timeouts shrink.</summary>
     public static readonly TimeSpan CalmMin = TimeSpan.FromSeconds(5);
 
+    /// <summary>The time for which a long pause counts. It must exceed the time between two collections, which is up to 15 s in a reconnect storm.</summary>
+    public static readonly TimeSpan PauseMemory = TimeSpan.FromSeconds(30);
+
     // Elections count as failed when there was no leader for the longest election timeout multiplied by this number. A normal election after the loss of a
     // leader takes less time.
     private const int TimeoutsWithoutLeaderMax = 3;
@@ -40,6 +43,7 @@ internal sealed class StretchRule(MembershipReplicaOptions options)
     private const int PausesPerTimeout = 3;
 
     private int _forElections = 1;
+    private int _forShorterPauses = 1;
     private TimeSpan _withFasterDisks;
     private TimeSpan _withShorterPauses;
     private TimeSpan _without;
@@ -97,16 +101,16 @@ internal sealed class StretchRule(MembershipReplicaOptions options)
         _withFasterDisks = TimeSpan.Zero;
     }
 
-    /// <summary>Raises the factor at once after a long pause. Lowers it after <see cref="CalmMin"/> without such a pause.</summary>
+    /// <summary>Raises the factor at once after a long pause. After <see cref="PauseMemory"/> without one, lowers it to what the later pauses need.</summary>
     /// <param name="passed">The time since the last look.</param>
     /// <param name="paused">The time for which the garbage collector has stopped this process since the last look.</param>
     public void LookAtPauses(TimeSpan passed, TimeSpan paused)
     {
         var needed = (int)Math.Clamp(Math.Ceiling(PausesPerTimeout * (paused / options.RequestTimeout)), 1, ForPausesMax);
         _withShorterPauses += passed;
-        if (needed < ForPauses && _withShorterPauses < CalmMin) return;
-        ForPauses = needed;
-        _withShorterPauses = TimeSpan.Zero;
+        _forShorterPauses = int.Max(_forShorterPauses, needed);
+        if (needed < ForPauses && _withShorterPauses < PauseMemory) return;
+        (ForPauses, _forShorterPauses, _withShorterPauses) = (_forShorterPauses, 1, TimeSpan.Zero);
     }
 
     /// <summary>Returns the factor that writes of this length need.</summary>

@@ -40,10 +40,27 @@ public sealed class OverloadTests
         _rule.LookAtPauses(Look, TimeSpan.FromMinutes(1));
         Assert.Equal(StretchRule.ForPausesMax, _rule.Stretch);
 
-        _rule.LookAtPauses(StretchRule.CalmMin - Look, TimeSpan.Zero);
+        _rule.LookAtPauses(StretchRule.PauseMemory - Look, TimeSpan.Zero);
         Assert.Equal(StretchRule.ForPausesMax, _rule.Stretch);
         _rule.LookAtPauses(Look, TimeSpan.Zero);
         Assert.Equal(1, _rule.Stretch);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Each_pause_of_a_storm_finds_the_timeouts_that_the_previous_one_needed(int seed)
+    {
+        var random = new Random(seed);
+        for (var collection = 0; collection < 200; collection++)
+        {
+            var (pause, alone) = (TimeSpan.FromMilliseconds(random.Next(50, 600)), new StretchRule(new()));
+            alone.LookAtPauses(Look, pause);
+            _rule.LookAtPauses(Look, pause);
+            for (var left = TimeSpan.FromSeconds(random.Next(1, 20)); left > TimeSpan.Zero; left -= Look) _rule.LookAtPauses(Look, TimeSpan.Zero);
+            Assert.InRange(_rule.Stretch, alone.Stretch, StretchRule.ForPausesMax);
+        }
     }
 
     [Fact]
