@@ -55,10 +55,13 @@ public static class MembershipReplicaHost
     {
         Exception? cause = null;
         var stopping = host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
-        using var atStop = stopping.Register(() => cause = FindCauseOfStop(host.Services));
+        var starting = host.StartAsync(token);
+
+        // During the start, a stop also cancels the services. The last callback runs first, so this one can't mistake their reaction for the cause.
+        using var atStop = stopping.Register(() => cause = token.IsCancellationRequested ? null : FindCauseOfStop(host.Services));
         try
         {
-            await host.StartAsync(token).ConfigureAwait(false);
+            await starting.ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (token.IsCancellationRequested || stopping.IsCancellationRequested)
         {
