@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Membership.Protocol.Answers;
-using Membership.Registry.Requests;
 using Membership.Registry.Tests.Handlers;
 using Membership.Registry.Wire;
 using static Membership.Registry.Tests.Handlers.RegistryClient;
@@ -17,7 +16,6 @@ public sealed class WatchTests(SharedReplica shared)
 
     // The clock of the server's handlers. It stands still, so a watch ends by its time limit only when the test wants this.
     private readonly FakeTimeProvider _time = new(shared.Host.Time.GetUtcNow());
-    private int _waiting;
 
     private ulong Next => shared.Host.Replica.State.Revision + 1;
 
@@ -110,7 +108,6 @@ public sealed class WatchTests(SharedReplica shared)
         _time.Advance(TimeSpan.FromMilliseconds(500));
         Assert.False(empty.IsCompleted);
 
-        // A followed watch counts as waiting while it sends its first page, which is before it sets the timer for the next one.
         Assert.Empty(Events(Ok(await _time.RunUntilAsync(empty, step: TimeSpan.FromSeconds(1)))));
         await _client.RegisterAsync();
         var heard = new List<string>();
@@ -334,31 +331,15 @@ public sealed class WatchTests(SharedReplica shared)
 
     private static string ActionOf(JsonElement seen) => seen.GetProperty("action").GetString()!;
 
-    private Task WaitsAsync(int watches = 1) => Wait.UntilAsync(() => Volatile.Read(ref _waiting) == watches, $"{watches} that wait for events");
+    // A request that is merely unanswered may still wait for its signature check, and so has neither passed the access check nor set its timer.
+    private Task WaitsAsync(int watches = 1) => Wait.UntilAsync(() => shared.Host.Replica.Delivery.Consumers == watches, $"{watches} that wait for events");
 
     private async Task<RegistryServer> StartAsync()
     {
         var handlers = shared.Host.ClientAt(_time).Handlers;
         var server = new RegistryServer(
-            (request, source, turn, token) => CountAsync(handlers.HandleAsync(request, source, turn, token)),
-            handlers.Parser,
-            new() { EndPoint = TestServer.Loopback });
+            (request, source, turn, token) => handlers.HandleAsync(request, source, turn, token), handlers.Parser, new() { EndPoint = TestServer.Loopback });
         await server.StartAsync();
         return server;
-    }
-
-    // Counts the waiting watches. A watch that does not wait completes synchronously.
-    private async ValueTask<RegistryAnswer> CountAsync(ValueTask<RegistryAnswer> answer)
-    {
-        if (answer.IsCompleted) return await answer;
-        Interlocked.Increment(ref _waiting);
-        try
-        {
-            return await answer;
-        }
-        finally
-        {
-            Interlocked.Decrement(ref _waiting);
-        }
     }
 }

@@ -32,6 +32,9 @@ internal sealed class EventDelivery(EventRing ring, Func<EventSubjects, NetworkI
     /// <summary>Finds the expiries that no event has reported yet.</summary>
     public UnsweptExpiries? Expiries { get; init; }
 
+    /// <summary>The number of consumers that wait for events or read them.</summary>
+    public int Consumers => Volatile.Read(ref _consumers);
+
     /// <summary>Returns the next page for a watcher as soon as there is one.</summary>
     /// <param name="from">The first revision.</param>
     /// <param name="max">The greatest number of events on a page. The first revision is always returned whole, even if it has more events.</param>
@@ -198,7 +201,7 @@ internal sealed class EventDelivery(EventRing ring, Func<EventSubjects, NetworkI
                 if (!isFirst) await default(ThreadPoolYield);
                 var (begun, weight) = (_pace.Now, _batch.Sum(static waiter => waiter.Weight));
                 foreach (var waiter in _batch) waiter.TrySetResult();
-                var (cost, pause) = _pace.Charge(weight, begun, Volatile.Read(ref _consumers), isLate);
+                var (cost, pause) = _pace.Charge(weight, begun, Consumers, isLate);
                 lock (_sync) lane.Charge(_pace.Now - begun, cost);
                 if (pause == TimeSpan.Zero) continue;
                 await time.PauseAsync(pause, stop).ConfigureAwait(false);
