@@ -23,9 +23,9 @@ internal sealed class CommandEndpoint(IServiceProvider services)
     /// <summary>The route parameter with the name of the command.</summary>
     public const string Command = "command";
 
-    // A reconnect takes about 3 ms of the hosts' CPU time. The figure has a margin, because the spread is computed when a stream opens, so a machine that
-    // connected early got one for fewer connections than the host has now.
-    private const int ReconnectCostMs = 5;
+    // A reconnect takes about 2 ms of CPU time, and at least two hosts share the machines of a failed one. The figure has a margin, because the spread is
+    // computed when a stream opens, so a machine that connected early got one for fewer connections than the host has now.
+    private const int ReconnectCostMs = 3;
     private const int SpreadMaxMs = 30_000;
 
     // TCP_NOTSENT_LOWAT of Linux.
