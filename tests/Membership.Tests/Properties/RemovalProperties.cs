@@ -1,4 +1,5 @@
 using FsCheck;
+using FsCheck.Fluent;
 using Membership.Events;
 using Membership.Queries;
 using Membership.State;
@@ -12,6 +13,30 @@ namespace Membership.Tests.Properties;
 public sealed class RemovalProperties(ITestOutputHelper output) : HistoryProperties(output)
 {
     private static readonly NetworkId Net = new(1);
+
+    // The boss is node 1, and the machine node 2.
+    private static readonly Arbitrary<History> OfRotations = Arb.From(
+        from admission in Gen.Elements<Command[]>([Request.Enrol("red", "m", 1)], [Request.Register("m"), Request.Join("red", "m")])
+        from history in new Subject(12, RotateOrMove).After(History.Of(
+        [
+            new Upgrade(MembershipState.NewestVersion), Request.Register("n1"), Request.Create("red", "n1", JoinRule.Open, enterprise: true),
+            Request.CreateKey("red", 1).With(MeshHistories.Enrols), .. admission,
+        ]))
+        select history,
+        Shrink.Smaller);
+
+    [SeededProperty(100)]
+    public Property A_removal_follows_its_node_through_key_rotations() => AfterEveryStep(
+        OfRotations,
+        step =>
+        {
+            if (!step.Had<RotateNodeKey>(Code.Ok)) return;
+            var (before, after) = (RemovalOfMachine(step.Before), RemovalOfMachine(step.After));
+            Assert.Equal((before?.Cause, before?.RefusedFrom), (after?.Cause, after?.RefusedFrom));
+            Assert.Equal(before?.KeyIds.ToArray(), after?.KeyIds.ToArray());
+        },
+        ("a kicked machine rotates", step => step.Had<RotateNodeKey>(Code.Ok) && RemovalOfMachine(step.Before) is { KeyIds.IsEmpty: false }),
+        ("it has never used a join key", step => step.Had<RotateNodeKey>(Code.Ok) && RemovalOfMachine(step.Before) is { KeyIds.IsEmpty: true }));
 
     [SeededProperty(100)]
     public Property A_key_refuses_a_key_pair_exactly_when_its_removal_names_the_key() => AfterEveryStep(
@@ -70,6 +95,13 @@ public sealed class RemovalProperties(ITestOutputHelper output) : HistoryPropert
         ("a lease lapses", step => !step.Sent<DeregisterNode>().Any() && Lapsed(step).Any()),
         ("a cleanup deregisters a machine", step => step.Sent<DeregisterNode>().Any() && Lapsed(step).Any()),
         ("the key has given an expiry", step => Lapsed(step).Any(pair => step.Before.Member(Net, NodeOf(step.Before, pair))!.IsTemporary)));
+
+    private static Gen<Command> RotateOrMove(Picker pick) => Gen.Elements<Command>(
+        Request.RotateKey("m", $"k{pick.History.Steps.Count}"), Request.Kick("red", "m"), Request.Leave("red", "m"),
+        Request.SetMember("red", "m", Role.Member));
+
+    private static RemovalAnswer? RemovalOfMachine(MembershipState state) =>
+        state.AsAdmin().GetNode(new(2)).Answer is { } machine ? RemovalOf(state, machine.PublicKey) : null;
 
     // A key's expiry can hide a later one that a caller set before the machine's last departure. Only that date may block the machine.
     private static void AssertNoRemovalExceptKeptExpiry(Step step, PublicKey pair)

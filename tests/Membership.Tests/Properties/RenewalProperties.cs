@@ -15,7 +15,7 @@ public sealed class RenewalProperties(ITestOutputHelper output) : HistoryPropert
     private static readonly Generator Commands = Generators.Mix(
     [
         (6, Generators.Any), (8, ExpiryGenerators.SetEphemeral), (8, ExpiryGenerators.Renew), (10, Enrol), (3, Suspend), (3, EditLease),
-        (6, ClockGenerators.Wait), (8, TurbulentHistories.JumpOrCorrect), (6, TransactionGenerator.Transaction),
+        (5, EnrolAnother), (6, ClockGenerators.Wait), (8, TurbulentHistories.JumpOrCorrect), (6, TransactionGenerator.Transaction),
     ]);
 
     private static readonly Field Lease = Field.Of<CreateJoinKey>("enrols node_lifetime=3600s", key => key with { Enrols = true, NodeLifetimeS = 3_600 });
@@ -36,6 +36,7 @@ public sealed class RenewalProperties(ITestOutputHelper output) : HistoryPropert
             }
         },
         ("a suspended machine enrols", step => Renewals.OfSuspendedEnrolment(step) is not null),
+        ("a suspended node sends another machine's enrolment", step => step.Had<EnrolNode>(Code.Suspended) && step.Proposals[0].Actor.Kind == ActorKind.Node),
         ("an admin edits the lease of a node that has renewed", step =>
             step.Had<SetNodeEphemeral>(Code.Ok, set => NodeIn(step.After, set.Node)!.RenewedAt < step.After.ClusterTime)),
         ("an outage postpones leases", step => step.After.ClusterTime - step.Before.ClusterTime > 3_600_000 && CountTimes(step.After) > 0),
@@ -57,6 +58,9 @@ public sealed class RenewalProperties(ITestOutputHelper output) : HistoryPropert
     private static int CountTimes(MembershipState state) => state.Nodes().Count(node => NodeIn(state, node)!.RenewedAt is not null);
 
     private static Gen<Command> Enrol(Picker pick) => Gen.Elements("m1", "m1", "m2").Select(Command (machine) => Request.Enrol("red", machine, 100));
+
+    private static Gen<Command> EnrolAnother(Picker pick) =>
+        Gen.Elements("m2", "m2", "n1").Select(Command (sender) => Request.Enrol("red", "m1", 100) with { Sender = sender });
 
     private static Gen<Command> Suspend(Picker pick) => Gen.Elements<Command>(Request.SuspendMember("red", "m1"), Request.SuspendNode("m2"));
 
