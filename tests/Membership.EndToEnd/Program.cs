@@ -8,7 +8,7 @@ internal static class Program
 {
     public static Task<int> Main(string[] args) => args switch
     {
-        [TracedProgram.Server or TracedProgram.Tool, ..] => TracedProgram.RunInChildAsync(args),
+        [TracedProgram.Server or TracedProgram.Tool or TracedProgram.AgentFiles, ..] => TracedProgram.RunInChildAsync(args),
         _ => ConsoleRunner.Run(args),
     };
 }

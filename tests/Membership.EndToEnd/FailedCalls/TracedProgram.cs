@@ -12,6 +12,7 @@ internal static class TracedProgram
 {
     public const string Server = "membership-server";
     public const string Tool = "membership";
+    public const string AgentFiles = "agent-files";
 
     /// <summary>Runs the program that the first argument names. The first line of the output is the descriptor of the listener.</summary>
     public static async Task<int> RunInChildAsync(string[] args)
@@ -20,12 +21,13 @@ internal static class TracedProgram
 
         // The test must copy the descriptor before this process can end.
         Console.ReadLine();
+        if (args[0] == AgentFiles) return AgentFlushTests.ChangeFiles(args[1]);
         if (args[0] == Tool) return (int)await new CommandLine(CommandList.All).RunAsync(args[1..]);
         return await ReplicaProgram.RunAsync(args[1..], services => services.Configure<MembershipReplicaOptions>(Shrink));
     }
 
     /// <summary>Runs a program until it ends or is stopped.</summary>
-    /// <param name="command"><see cref="Server"/> or <see cref="Tool"/>, and the arguments.</param>
+    /// <param name="command"><see cref="Server"/>, <see cref="Tool"/> or <see cref="AgentFiles"/>, and the arguments.</param>
     /// <param name="answer">Returns the error number for a call, or 0 to let the call run. Gets one call at a time.</param>
     /// <param name="started">Receives the process.</param>
     /// <param name="stop">Stops the process in an orderly way.</param>
