@@ -36,8 +36,9 @@ internal sealed class ReleaseCheck(uint versionMin, ILogger logger)
     public PeerUnavailableException Refuse(PeerConnection connection)
     {
         var id = connection.Peer.ReplicaId;
-        if (!Refuses(id)) logger.ReleaseTooOld(Explain(id));
+        var isNew = !Refuses(id);
         _refused[id] = connection;
+        if (isNew) logger.ReleaseTooOld(Explain(id));
         return new(Explain(id));
     }
 }
