@@ -70,6 +70,11 @@ internal sealed class Agent : IAsyncDisposable
     private static int RoundOf(JsonElement peer) =>
         peer.GetProperty(MachineHost.Endpoint).GetString() is { } value ? int.Parse(value.Split('/')[0], CultureInfo.InvariantCulture) : 0;
 
+    // The custom route sends no networks.
+    private static IEnumerable<string?> AddressesOf(JsonElement peer) => peer.TryGetProperty("networks", out var networks)
+        ? networks.EnumerateArray().Where(shared => shared.TryGetProperty("address", out _)).Select(shared => shared.GetProperty("address").GetString())
+        : [];
+
     private void Publish(string round) => _client.Publish("me/endpoint", $"{round}/{++_publications}");
 
     // ReadChangesAsync can skip a state. A dropped peer cannot return without this call, so no drop goes unreported.
@@ -94,11 +99,12 @@ internal sealed class Agent : IAsyncDisposable
             {
                 Name = _name,
                 Node = state.Node?.Value,
-                Address = state.Networks.FirstOrDefault()?.Address?.ToString(),
+                Addresses = state.Networks.Where(own => own.Address is not null).ToDictionary(own => own.Network.Value, own => $"{own.Address}"),
                 state.IsCurrent,
                 Failure = state.Failure?.Message,
                 Round = state.Peers.Values.Select(RoundOf).DefaultIfEmpty().Min(),
                 Peers = state.Peers.Keys.Select(peer => peer.Value),
+                PeerAddresses = state.Peers.Values.SelectMany(AddressesOf),
             });
             if (line != _reportedLine) Console.WriteLine(line);
             (_reportedState, _reportedLine) = (state, line);
