@@ -52,8 +52,10 @@ public sealed class InventoryProperties(ITestOutputHelper output)
         private readonly List<NetworkId> _networks = [];
         private Dictionary<(NetworkId Network, NodeId Node), MemberInfo> _known = [];
         private (Backup File, Dictionary<(NetworkId, NodeId), MemberInfo> Known)? _backup;
+        private int _calls;
 
-        private IMembership Admin => world.AdminAt(random.Next(3));
+        // The number of calls depends on how often a wait polls, so they must not draw from the seeded sequence.
+        private IMembership Admin => world.AdminAt(_calls++ % 3);
 
         public async Task RunAsync(Origin origin)
         {
@@ -220,14 +222,16 @@ public sealed class InventoryProperties(ITestOutputHelper output)
             return members.ToDictionary(static member => (member.Address.Network, member.Node));
         }
 
-        // A machine has exactly its own addresses and those of its peers, except any that it would see twice.
+        // A machine has exactly its own addresses, also where it waits, and those of its peers, except any that it would see twice.
         private async Task<string?> FindLaggardAsync()
         {
-            var members = (await ReadMembersAsync()).Values.Where(static member => member.Status is MemberStatus.Active).ToList();
+            var all = (await ReadMembersAsync()).Values;
+            var members = all.Where(static member => member.Status is MemberStatus.Active).ToList();
             foreach (var own in members.GroupBy(static member => member.Node))
             {
                 var state = world[await MachineOfAsync(own.Key)].Current;
-                var visible = members.Where(peer => peer.IpAddress is not null && own.Any(one => one.Address.Network == peer.Address.Network));
+                var peers = members.Where(peer => own.Any(one => one.Address.Network == peer.Address.Network));
+                var visible = peers.Concat(all.Where(member => member.Node == own.Key)).Where(static member => member.IpAddress is not null);
                 var expected = visible.Select(static peer => (peer.IpAddress!, peer.Node)).ToHashSet();
                 var sent = state.IsCurrent ? AddressesIn(state).ToHashSet() : null;
                 var hasOwn = own.All(one => one.IpAddress is null || sent?.Contains((one.IpAddress, own.Key)) is true);
