@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Net;
 using Membership.Protocol.Signing;
 
 namespace Membership.Client;
@@ -75,7 +76,7 @@ internal sealed class Follower(MachineClientOptions options, HostRoutes routes, 
                 succeeded();
             }).ConfigureAwait(false);
         }
-        catch (Exception e) when (!WasAdmitted() && !stop.IsCancellationRequested && (denial ?? WithoutKey(e)) is { } shown)
+        catch (Exception e) when (!WasAdmitted() && !stop.IsCancellationRequested && FindCause(denial, e) is { } shown)
         {
             if (shown.IsFinal) shown.WaitsForAdmin = true;
             throw shown;
@@ -83,6 +84,14 @@ internal sealed class Follower(MachineClientOptions options, HostRoutes routes, 
 
         // The first page of a list gives the machine its node.
         bool WasAdmitted() => isListed || (!hadNode && stage.Value.HasNode);
+    }
+
+    // The status already says that a machine waits. Unless the stream is denied for the same reason, its failure is the one to fix.
+    private static MembershipRequestException? FindCause(MembershipRequestException? denial, Exception failure)
+    {
+        if (denial is null) return WithoutKey(failure);
+        var isForbidden = failure is HttpRequestException { StatusCode: HttpStatusCode.Forbidden };
+        return denial.IsFinal || isForbidden || failure.Means(Meaning.EndsAccess) ? denial : null;
     }
 
     private static MembershipRequestException? WithoutKey(Exception failure)

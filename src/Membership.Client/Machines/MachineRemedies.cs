@@ -16,6 +16,9 @@ internal static class MachineRemedies
         Code.UnknownSigner when node is not null =>
             $"{Restored} Put the newer node.key back. Or have an admin deregister node {node}, delete node.key, and enrol with a join key.",
         Code.KeyInUse when isEnrolment => $"{Restored} Put the newer node.key back, or delete node.key to enrol as a new node.",
+        Code.JoinTokenInvalid when isEnrolment =>
+            "The join key is wrong, expired, used up or revoked, or does not admit this machine. Ask an admin for a new one. Hosts log the cause as event 308.",
+        Code.ApprovalPending when isEnrolment => "Ask an admin to approve this machine.",
         Code.WrongCluster =>
             "If this machine should move to that registry, stop it, delete node.state or omit SavedState, and start it with a join key of that registry.",
         _ => null,

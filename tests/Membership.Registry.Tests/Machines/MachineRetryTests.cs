@@ -238,6 +238,21 @@ public sealed class MachineRetryTests : IDisposable
         Assert.Equal((status, code), (machine.Current.Status, failure.Code?.Row().Name));
     }
 
+    [Theory]
+    [InlineData("approval_pending", MachineStatus.AwaitingApproval)]
+    [InlineData("suspended", MachineStatus.Suspended)]
+    public async Task A_waiting_machine_shows_why_its_stream_fails(string code, MachineStatus status)
+    {
+        _host.Reject = request => request.RequestUri!.AbsolutePath == Enrolment
+            ? ScriptedHost.Coded(HttpStatusCode.Forbidden, code)
+            : ScriptedHost.Coded(HttpStatusCode.Unauthorized, "signature_invalid");
+        await using var machine = Start();
+
+        var failure = await Wait.ForAsync(() => machine.Current.Failure as MembershipRequestException, "the rejection");
+
+        Assert.Equal((status, Code.SignatureInvalid), (machine.Current.Status, failure.Code));
+    }
+
     [Fact]
     public async Task The_rejected_key_is_forgotten_once_the_stream_has_shown_that_the_machine_is_a_member()
     {
