@@ -67,7 +67,7 @@ internal static class MachineCommands
             .Where(member => status is null || TextOf(member.Status) == status);
 
         string[] columns = ["node_id", "name", "ip_address", "status", "last_seen", "role", "member_tags", "expires_at", "external_id"];
-        string[] rare = ["node_suspended", "claimed_name", "fingerprint", "earlier_removal", "join_key_label"];
+        string[] rare = ["node_suspended", "claimed_name", "fingerprint", "earlier_removal", "join_key_id", "join_key_label"];
         return context.ShowAsync(new("nodes", columns, members.Select(ToFields)) { Header = new() { { "network_id", network } }, RareColumns = rare });
     }
 

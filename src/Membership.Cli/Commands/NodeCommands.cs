@@ -105,12 +105,14 @@ internal static class NodeCommands
                     { "suspended", node.IsSuspended },
                     { "renewed_at", Timestamp.OfEnd(node.RenewedAt) },
                     { "last_seen", Timestamp.OfEnd(node.LastSeen) },
+                    { "name", node.Name },
+                    { "ip_address", node.IpAddress },
                 });
                 if (selection.LeaseOverdue) return context.ShowAsync(new("nodes", ["node_id", "expires_at", "renewed_at", "external_id"], nodes));
                 string[] columns = ["node_id", "address", "task_exec", "registered_at", "public_key", "external_id"];
 
                 // A script may rely on the external id being last.
-                string[] rare = context.Terminal.IsRedirected ? ["suspended"] : ["suspended", "last_seen"];
+                string[] rare = context.Terminal.IsRedirected ? ["suspended"] : ["suspended", "name", "ip_address", "last_seen"];
                 return context.ShowAsync(new("nodes", columns, nodes) { RareColumns = rare });
             }),
 

@@ -57,7 +57,7 @@ internal static class NameLookup
         return network?.Network ?? throw new ToolException(
             ExitCode.Refused,
             Code.NetworkNotFound.ToName(),
-            $"you can see no network '{name}', {Advice.For(Code.NetworkNotFound)}; to join a closed network, use its id");
+            $"you can see no network '{name}', {Advice.For(Code.NetworkNotFound)}; for the backbone or to join a closed network, use its id");
     }
 
     private static async Task<NetworkId> ResolveAsync(CommandContext context, RegistryConnection registry, IdOrName<NetworkId> network) =>

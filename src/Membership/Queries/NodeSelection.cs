@@ -3,6 +3,7 @@
 namespace Membership.Queries;
 
 /// <summary>Selects nodes from the list of all nodes, with their keys and external ids, or members of one <see cref="Network"/>.</summary>
+/// <remarks>In the list of all nodes, each has the name and IP address from its network with the lowest id.</remarks>
 /// <remarks>A null or empty external id throws, so that a missing claim cannot select other people's nodes. <see cref="All"/> is the whole fleet.</remarks>
 public sealed record NodeSelection
 {

@@ -30,6 +30,20 @@ public sealed partial class Viewer
         return MayRead(Scope.Of(member.Network, member.Node), plan.ValueName) ? plan.AddressOf(number) : null;
     }
 
+    // A node can be in thousands of networks, so only its first one describes it.
+    private MemberAnswer WithNameAndAddress(MemberAnswer node)
+    {
+        if (_state.Tables.Machines is { Settings: null, Names.IsEmpty: true }) return node;
+        foreach (var network in _state.Tables.Members.NetworksOf(node.Address.Node))
+        {
+            if (Access.Find(_state.Tables, Scope.Of(network, node.Address.Node)) != Code.Ok) continue;
+            var member = node.Address with { Network = network };
+            return node with { Name = ShownName(member, manages: true), IpAddress = ShownAddress(member) };
+        }
+
+        return node;
+    }
+
     // Adds what a manager needs for the decision.
     private MemberAnswer WithEnrolment(MemberAnswer member, Node node)
     {

@@ -162,7 +162,7 @@ public sealed partial class Viewer
     }
 
     /// <summary><c>list_nodes</c> for the backbone: returns all nodes ordered by id. Requires an admin.</summary>
-    /// <param name="selection">Selects nodes. Null selects all nodes, and the result then contains no keys and no external ids.</param>
+    /// <param name="selection">Selects nodes. Null selects all nodes, and the result then contains no keys, external ids, names or IP addresses.</param>
     /// <param name="limit">The maximum number of items; null for all.</param>
     /// <param name="after">The position at the end of the previous page.</param>
     /// <remarks>A selection by key, external id, name or IP address uses an index.</remarks>
@@ -183,7 +183,7 @@ public sealed partial class Viewer
             if (selection is not null)
             {
                 answer = answer with { PublicKey = node.PublicKey, ExternalId = node.ExternalId };
-                answer = answer with { RenewedAt = _state.RenewedAt(id), LastSeen = _state.LastSeen(id) };
+                answer = WithNameAndAddress(answer) with { RenewedAt = _state.RenewedAt(id), LastSeen = _state.LastSeen(id) };
             }
 
             if (!page.TryAdd(answer, new(id))) break;

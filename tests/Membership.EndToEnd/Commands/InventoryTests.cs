@@ -24,8 +24,11 @@ public sealed class InventoryTests
         Assert.Equal(
             ["node_id name ip_address status", "1 laptop 10.8.0.1 active", "2 laptop-2 10.8.0.2 suspended", "3 - - waiting"],
             rows.Select(row => string.Join(' ', row[..4])));
-        Assert.Equal(["claimed_name", "fingerprint", "join_key_label"], rows[0][^3..]);
-        Assert.Equal(["desk", waiting.Key.Fingerprint, "desks"], rows[3][^3..]);
+        Assert.Equal(["claimed_name", "fingerprint", "join_key_id", "join_key_label"], rows[0][^4..]);
+        Assert.Equal(("desk", waiting.Key.Fingerprint, "desks"), (rows[3][^4], rows[3][^3], rows[3][^1]));
+
+        var owned = await MembersAsync(server, "node list --external-id ann");
+        Assert.Equal(["laptop 10.8.0.1", "laptop-2 10.8.0.2"], owned.Select(node => $"{Text(node, "name")} {Text(node, "ip_address")}"));
 
         var first = (await MembersAsync(server, "member list ops"))[0];
         Assert.Equal(("laptop", "10.8.0.1", "active"), (Text(first, "name"), Text(first, "ip_address"), Text(first, "status")));
