@@ -42,9 +42,12 @@ internal sealed class RefusedKeyLog(MembershipReplica replica, ClusterSecret sec
             return;
         }
 
-        var machine = command.Mutation is JoinWithKey join ? $"node {join.Node}" : $"the public key {command.RegisteredKey}";
+        var machine = command.Mutation is JoinWithKey join ? $"node {join.Node}" : Describe(command.RegisteredKey);
         logger.JoinKeyRefused(shown.Id, shown.Network, machine, reason ?? replica.Read(shown, ExplainAbsence));
     }
+
+    // An agent prints its fingerprint, and the CLI takes the whole key.
+    private static string Describe(PublicKey? key) => $"the public key {key} (fingerprint {key?.Fingerprint})";
 
     private static string ExplainAbsence(MembershipState state, JoinKeyText shown)
     {
@@ -68,6 +71,7 @@ internal sealed class RefusedKeyLog(MembershipReplica replica, ClusterSecret sec
         : isMember ? "the member has used the key before, or keeps tags, an expiry or a lifetime that a key must not replace"
         : FindRemoval(state, shown, mutation) is { } removal
             ? $"the machine has a removal with the cause {removal.Cause.ToText()}. An admin can lift it with 'membership removal lift'"
+        : key.ExternalId.Length > 0 ? "the machine's node does not have the key's external id. An admin can set it with 'membership node external-id'"
         : "the key has admitted this machine before, and it is no longer a member. The machine needs a new key";
 
     private static bool IsOfSuspendedMember(MembershipState state, JoinKeyText shown, Mutation mutation) =>

@@ -350,6 +350,7 @@ internal sealed partial class MembershipModel
 
     private ModelJoinKey? ShownKey(NetworkId network, uint id, TokenMac proof, PublicKey pair, ModelNode? node) =>
         LiveKey(network, id) is { } key && key.Made.Verifier.Mac == proof && !IsPaused(Network(network)!, key) && !Refuses(Network(network)!, key, pair, node)
+        && (node is null || key.Made.ExternalId == "" || key.Made.ExternalId == node.ExternalId)
             ? key
             : null;
 

@@ -16,7 +16,7 @@ internal static class JoinKeyUse
 
     /// <summary>Returns the key if it is valid, and does not refuse the key pair; otherwise null.</summary>
     public static JoinKeyRow? FindAdmitting(MutationContext c, JoinKeyName name, TokenMac proof, PublicKey pair) =>
-        FindValid(c, name, proof) is { } key && !Removals.Refuses(c.State, name, pair) ? key : null;
+        FindValid(c, name, proof) is { } key && !Removals.Refuses(c.State, name, pair) && !IsForAnotherPerson(c, key, pair) ? key : null;
 
     /// <summary>Adds a registered node to the network of the key, and spends a use.</summary>
     /// <returns>The expiry of the membership in Unix seconds; 0 for none. Also whether a kept expiry has overridden the key.</returns>
@@ -47,6 +47,10 @@ internal static class JoinKeyUse
         if (used == key.UsesMax) JoinKeyRemoval.Remove(c, name, key, JoinKeyCause.UsedUp);
         else c.State.PutJoinKey(name, key with { Used = used });
     }
+
+    // A key never changes a node's external id, so offboarding the key's person would miss the machine.
+    private static bool IsForAnotherPerson(MutationContext c, JoinKeyRow key, PublicKey pair) =>
+        key.ExternalId.Length > 0 && c.State.TryGetKeyHolder(pair, out var holder) && c.State.GetNode(holder.Node).ExternalId != key.ExternalId;
 
     // A machine that returns before its former expiry keeps that date. A node that still has its former expiry needs no second one.
     private static (long End, Setter Setter) EndOfMember(MutationContext c, JoinKeyRow key, NodeId id, Removal? former)
