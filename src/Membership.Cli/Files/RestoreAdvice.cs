@@ -23,6 +23,7 @@ internal static class RestoreAdvice
     private static IEnumerable<string> Revived(MembershipState state, NewCluster cluster)
     {
         yield return $"all changes after revision {state.Revision} ({Timestamp.OfMilliseconds(state.ClusterTime)}) are undone, so redo any that revoked access";
+        yield return "a revoked machine that still runs gets its access back within seconds: keep machines from connecting until you have revoked it again";
         yield return "kicked and demoted members have their roles again: check them with 'membership export'";
         yield return "deregistered nodes, replaced node keys, replaced tokens of networks and revoked invites are valid again";
         yield return "later suspensions, expiries, tags and peer rules are undone, so members may have peers that they had lost: set them again";

@@ -88,7 +88,7 @@ internal static class ReplicaProgram
         foreach (var name in machines.FindUncovered(files.Certificate))
         {
             log.LogWarning(
-                "The certificate {File} does not cover the name {Name}, so machines that connect directly fail TLS. "
+                "The certificate {File} does not cover the name {Name}, so machines that reach this replica by that name fail TLS. "
                 + "Add the name with 'membership-server make-certificates', or set wire-tls-certificate.", files.FilePath, name);
         }
     }
