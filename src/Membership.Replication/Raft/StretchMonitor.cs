@@ -51,6 +51,7 @@ internal sealed class StretchMonitor(ReplicaCluster cluster, DurableLog log, Pro
         _rule.LookAtDisks(Progress.Period, flush, hasLeader);
         var pause = TakePause();
         _rule.LookAtPauses(Progress.Period, pause);
+        progress.ShareWithoutPauses = _rule.ShareWithoutPauses;
 
         // The factor rises in many small steps during a slow write. Those that pass a power of two are logged, even if failed elections raised it first.
         if (int.Log2(_rule.ForDisks) > int.Log2(forDisks)) logger.TimeoutsFollowDisks((long)flush.TotalMilliseconds, _rule.Stretch);

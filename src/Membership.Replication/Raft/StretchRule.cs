@@ -59,6 +59,9 @@ internal sealed class StretchRule(MembershipReplicaOptions options)
     /// <summary>The factor that the pauses of this process need.</summary>
     public int ForPauses { get; private set; } = 1;
 
+    /// <summary>The part of <see cref="Stretch"/> that failed elections and slow disks need, up to 1.</summary>
+    public double ShareWithoutPauses => (double)int.Max(_forElections, ForDisks) / Stretch;
+
     private TimeSpan LongestTimeout => TimeSpan.FromMilliseconds((double)Stretch * options.ElectionTimeoutMaxMs);
 
     /// <summary>Doubles the factor when elections have failed for too long.</summary>
