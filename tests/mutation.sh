@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Mutation testing with Stryker.NET: tests/mutation.sh SCOPE [TEST-FILTER]
-# SCOPE is ownership, invites, deduplication, or a folder or file under src/Membership. See src/docs/internals/tests.md.
+# SCOPE is ownership, invites, deduplication, machines, or a folder or file under src/Membership. See src/docs/internals/tests.md.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -19,6 +19,11 @@ case $scope in
     filter='InboxProperties|ModelProperties'
     ;;
   deduplication) files='/(ExactlyOnce|Capacity|SessionLimits|IdempotencyKeys|UsedSignatures|Renewals)\.cs$' ;;
+  machines)
+    files='/(ApproveMember|ClaimHostName|FinishEnrolment|RenameMember|ServeMachines|SetAddressRange|Activation|RangeChange|MemberTokens|ValueWrite'
+    files+='|Addresses|AddressPlan|AddressCollisions|MemberNames|NodeAccess|Draft\.Machines|Version14Expiry|Version14Tokens|Version15Migration)\.cs$'
+    filter='FullyQualifiedName~ScenarioTests.The_output|FullyQualifiedName~Tests.Queries.|FullyQualifiedName~Tests.Values.'
+    ;;
   *)
     [[ -n $scope && -e src/Membership/$scope ]] || { sed -n '2,3s/^# //p' tests/mutation.sh >&2; exit 2; }
     files="^src/Membership/${scope%/}(/|$)"
