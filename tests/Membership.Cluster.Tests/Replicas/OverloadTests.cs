@@ -46,6 +46,15 @@ public sealed class OverloadTests
         Assert.Equal(1, _rule.Stretch);
     }
 
+    [Fact]
+    public void Only_the_share_of_the_factor_that_is_not_for_pauses_extends_a_leaders_patience()
+    {
+        _rule.LookAtPauses(Look, TimeSpan.FromMinutes(1));
+        Assert.Equal(1.0 / StretchRule.ForPausesMax, _rule.ShareWithoutPauses);
+        _rule.LookAtDisks(Look, TimeSpan.FromSeconds(1), hasLeader: true);
+        Assert.Equal(1.0, _rule.ShareWithoutPauses);
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
