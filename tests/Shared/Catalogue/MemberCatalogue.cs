@@ -223,8 +223,8 @@ internal static class MemberCatalogue
             Fields = new()
             {
                 ["node_id"] = "The same as `requester_id`.",
-                ["details"] = "For the backbone: true to include each node's key and external id, and its name and IP address in the network with the lowest id. "
-                    + "Ignored for other networks.",
+                ["details"] = "For the backbone: true to include each node's key and external id, and its name and IP address in the network with the "
+                    + "lowest id. Ignored for other networks.",
                 ["public_key"] = "For the backbone: finds the node with this current or former key. Null gets `invalid_argument`.",
                 ["external_id"] = "For the backbone: finds the nodes with this external id. Null or an empty string gets `invalid_argument`.",
                 ["exact"] = "False to ignore ASCII case in `external_id`. The default is true.",
