@@ -46,7 +46,7 @@ public sealed record NewJoinKey
 
     /// <summary>
     /// The external id of the person to whom the key's machines belong; null for none. Each node that the key registers gets it, with any role that is
-    /// pre-assigned to it. An existing node can use the key only if it has this id. It needs <see cref="Enrols"/>.
+    /// pre-assigned to it. An existing node can join with the key only if it has this id. It needs <see cref="Enrols"/>.
     /// </summary>
     public string? ExternalId { get; set; }
 
