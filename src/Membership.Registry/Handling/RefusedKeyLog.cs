@@ -66,16 +66,27 @@ internal sealed class RefusedKeyLog(MembershipReplica replica, ClusterSecret sec
         : !state.Tables.IsLive(shown.Network, key, Math.Max(state.ClusterTime, replica.ClockMs)) ? "the key or the member that created it has expired"
         : state.Tables.AreSecretsPaused(shown.Network, key.Sponsor) ? "the member that created it is suspended"
         : mutation is EnrolNode && !key.Enrols ? "the key was created without 'enrols', so it admits only registered nodes, by join_with_key"
+        : IsOfAnotherPerson(state, key.ExternalId, mutation)
+            ? "the machine's node does not have the key's external id. An admin can set it with 'membership node external-id'"
         : isMember && IsOfSuspendedMember(state, shown, mutation) ? "the member is suspended, or waits for approval"
         : isMember && key.RequiresApproval ? "the key requires approval, so it changes nothing for an existing member"
         : isMember ? "the member has used the key before, or keeps tags, an expiry or a lifetime that a key must not replace"
         : FindRemoval(state, shown, mutation) is { } removal
             ? $"the machine has a removal with the cause {removal.Cause.ToText()}. An admin can lift it with 'membership removal lift'"
-        : key.ExternalId.Length > 0 ? "the machine's node does not have the key's external id. An admin can set it with 'membership node external-id'"
         : "the key has admitted this machine before, and it is no longer a member. The machine needs a new key";
 
+    private static bool IsOfAnotherPerson(MembershipState state, string person, Mutation mutation) =>
+        person.Length > 0 && FindNode(state, mutation) is { } id && state.Tables.TryGetNode(id, out var node) && node.ExternalId != person;
+
     private static bool IsOfSuspendedMember(MembershipState state, JoinKeyText shown, Mutation mutation) =>
-        mutation.RegisteredKey is { } pair && new CredentialRecords(state).FindNode(pair) is { } node && state.Tables.IsSuspended(shown.Network, node);
+        FindNode(state, mutation) is { } node && state.Tables.IsSuspended(shown.Network, node);
+
+    private static NodeId? FindNode(MembershipState state, Mutation mutation) => mutation switch
+    {
+        JoinWithKey join => join.Node,
+        { RegisteredKey: { } pair } => new CredentialRecords(state).FindNode(pair),
+        _ => null,
+    };
 
     private static RemovalAnswer? FindRemoval(MembershipState state, JoinKeyText shown, Mutation mutation)
     {

@@ -134,7 +134,7 @@ internal sealed partial class MembershipModel
     {
         var member = network.Member(node.Id)!;
         var used = node.UsedKeys.FindAll(held => held.Network == network.Id);
-        var key = LiveKey(m.Network, m.KeyId) is { Made.Enrols: true } live && live.Made.Verifier.Mac == m.Proof ? live : null;
+        var key = LiveKey(m.Network, m.KeyId) is { Made.Enrols: true } live && live.Made.Verifier.Mac == m.Proof && IsFor(live, node) ? live : null;
         if (member.AwaitsApproval && !node.IsSuspended) return EnrolWaiting(m, network, node, key);
         if (IsSuspended(network, node.Id))
         {
@@ -350,9 +350,11 @@ internal sealed partial class MembershipModel
 
     private ModelJoinKey? ShownKey(NetworkId network, uint id, TokenMac proof, PublicKey pair, ModelNode? node) =>
         LiveKey(network, id) is { } key && key.Made.Verifier.Mac == proof && !IsPaused(Network(network)!, key) && !Refuses(Network(network)!, key, pair, node)
-        && (node is null || key.Made.ExternalId == "" || key.Made.ExternalId == node.ExternalId)
+        && (node is null || IsFor(key, node))
             ? key
             : null;
+
+    private static bool IsFor(ModelJoinKey key, ModelNode node) => key.Made.ExternalId == "" || key.Made.ExternalId == node.ExternalId;
 
     private bool IsPaused(ModelNetwork network, ModelJoinKey key) => IsSuspendedMember(network, key.Creator) || IsSuspendedMember(network, key.TokenSetter);
 
