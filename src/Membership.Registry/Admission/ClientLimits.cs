@@ -2,6 +2,7 @@ using System.Net;
 using Membership.Registry.Requests;
 using Membership.Registry.Wire;
 using Membership.Replication;
+using Membership.Replication.Overload;
 
 namespace Membership.Registry.Admission;
 
@@ -38,7 +39,10 @@ internal sealed class ClientLimits(WireOptions options, TimeProvider time, Limit
     public LargeRequests Large { get; } = new();
 
     /// <summary>Limits the connections, and each source address.</summary>
-    public SourceLimits Sources { get; } = new(options, time, report);
+    public SourceLimits Sources { get; } = new(options, time, report)
+    {
+        WebHandshakes = { IsPaused = new ApplyLag(() => IndexesOf(replica), OverloadSignal.Shared, TimeProvider.System).NeedsPause },
+    };
 
     /// <summary>The option, within the range of a timer.</summary>
     public TimeSpan StallTimeout => options.StallTimeout < TimerMax ? options.StallTimeout : TimerMax;
@@ -63,4 +67,7 @@ internal sealed class ClientLimits(WireOptions options, TimeProvider time, Limit
         _report(isAuthenticated ? nameof(options.FrameBytesMax) : nameof(options.AnonymousFrameBytesMax), address);
 
     public void Dispose() => OwnBudgets?.Dispose();
+
+    private static (long Applied, long Committed) IndexesOf(MembershipReplica? replica) =>
+        replica is { IsStarted: true, Engine.Log: var log } ? (log.LastAppliedIndex, log.LastCommittedEntryIndex) : default;
 }

@@ -33,6 +33,9 @@ internal sealed class HandshakeQueue(TimeSpan inOrderMax) : INotifyCompletion, I
     /// </remarks>
     public int RunningMax { get; init; } = Environment.ProcessorCount;
 
+    /// <summary>Returns true while no new connection may begin. It is called by one thread at a time.</summary>
+    public Func<bool> IsPaused { get; set; } = static () => false;
+
     /// <summary>Measures the waits. Clients wait in real time, so only tests replace it.</summary>
     public TimeProvider Time { get; set; } = TimeProvider.System;
 
@@ -99,7 +102,7 @@ internal sealed class HandshakeQueue(TimeSpan inOrderMax) : INotifyCompletion, I
         lock (_sync)
         {
             if (_isScheduled) return;
-            var isReady = _ahead.Count > 0 || (_waiting.Count > 0 && HasFreePlace());
+            var isReady = _ahead.Count > 0 || (_waiting.Count > 0 && MayBegin());
             if (!isReady) return;
             _isScheduled = true;
         }
@@ -107,17 +110,19 @@ internal sealed class HandshakeQueue(TimeSpan inOrderMax) : INotifyCompletion, I
         Schedule(this);
     }
 
+    private bool MayBegin()
+    {
+        if (!IsPaused() && HasFreePlace()) return true;
+        if (!_looksAgain) _ = LookAgainAsync();
+        return false;
+    }
+
     private bool HasFreePlace()
     {
         if (_running.Count < RunningMax) return true;
-        if (Time.GetElapsedTime(_running.First!.Value.StartedAt) >= CountedMax)
-        {
-            _running.RemoveFirst();
-            return true;
-        }
-
-        if (!_looksAgain) _ = LookAgainAsync();
-        return false;
+        if (Time.GetElapsedTime(_running.First!.Value.StartedAt) < CountedMax) return false;
+        _running.RemoveFirst();
+        return true;
     }
 
     private async Task LookAgainAsync()
