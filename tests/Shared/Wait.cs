@@ -15,6 +15,10 @@ internal static class Wait
     public static Task UntilAsync(Func<bool> condition, string what, TimeSpan? limit = null) =>
         PollAsync(() => new ValueTask<bool>(condition()), holds => holds, _ => $"Timed out waiting for {what}.", Step, limit ?? Limit);
 
+    /// <inheritdoc cref="UntilAsync(Func{bool}, string, TimeSpan?)"/>
+    public static Task UntilAsync(Func<ValueTask<bool>> condition, string what) =>
+        PollAsync(condition, holds => holds, _ => $"Timed out waiting for {what}.", Step, Limit);
+
     /// <summary>Returns the first value that is not null.</summary>
     public static async Task<T> ForAsync<T>(Func<T?> find, string what)
         where T : class =>

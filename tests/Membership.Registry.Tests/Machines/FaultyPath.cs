@@ -36,6 +36,7 @@ internal sealed partial class FaultyPath : DelegatingHandler
     private readonly Connection?[] _pool;
     private readonly TimeProvider _time;
     private int _pending;
+    private int _reads;
     private int _endings;
     private int _taken;
 
@@ -58,6 +59,9 @@ internal sealed partial class FaultyPath : DelegatingHandler
 
     /// <summary>True while no request waits for the real host, and the machine reads no endless response.</summary>
     public bool IsIdle => Volatile.Read(ref _pending) == 0;
+
+    /// <summary>True while the stream waits for bytes from the real host.</summary>
+    public bool IsReading => Volatile.Read(ref _reads) > 0;
 
     /// <summary>How often any route has told the machine that its access has ended.</summary>
     public int Endings => Volatile.Read(ref _endings);
@@ -206,7 +210,7 @@ internal sealed partial class FaultyPath : DelegatingHandler
 
         public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
         {
-            var count = await inner.ReadAsync(buffer[..Math.Min(buffer.Length, 4096)], cancellationToken);
+            var count = await ReadFromHostAsync(buffer[..Math.Min(buffer.Length, 4096)], cancellationToken);
             await path.SufferAsync(connection, cancellationToken);
             if (path.FaultOf(connection) is PathFault.SlowLink) await TrickleAsync(count, cancellationToken);
             connection.UsedAt = path._time.GetTimestamp();
@@ -222,6 +226,19 @@ internal sealed partial class FaultyPath : DelegatingHandler
         {
             inner.Dispose();
             base.Dispose(disposing);
+        }
+
+        private async Task<int> ReadFromHostAsync(Memory<byte> buffer, CancellationToken cancel)
+        {
+            Interlocked.Increment(ref path._reads);
+            try
+            {
+                return await inner.ReadAsync(buffer, cancel);
+            }
+            finally
+            {
+                Interlocked.Decrement(ref path._reads);
+            }
         }
 
         // The steps of the clock are seconds long, so a short event passes at once.

@@ -81,7 +81,7 @@ public sealed class MachineLifeTests : IDisposable
 
         var leaving = machine.LeaveAsync();
         _host.Time.Advance(TimeSpan.FromSeconds(19));
-        await _host.Time.RunUntilEndedAsync(leaving, TimeSpan.FromMilliseconds(5));
+        await _host.Time.RunUntilAsync(() => leaving.IsCompleted, TimeSpan.FromMilliseconds(5), "the logout");
 
         Assert.True(_host.Requests.Single(request => request.Uri.AbsolutePath == Logout).At >= _host.Time.Start.AddSeconds(20));
         Assert.Equal((1, MachineStatus.Left), (_host.Count("/enrol"), machine.Current.Status));

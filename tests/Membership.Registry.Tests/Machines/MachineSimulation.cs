@@ -26,6 +26,7 @@ public sealed class MachineSimulation
 
     private readonly PathFault[] _faults = new PathFault[Hosts];
     private readonly List<Machine> _machines = [];
+    private readonly MachineThreads _threads = new();
     private HashSet<Machine> _kicked = [];
 
     /// <summary>Where a lasting fault is.</summary>
@@ -194,8 +195,8 @@ public sealed class MachineSimulation
     private async Task StepAsync(MachineWorld world)
     {
         await world.PassAsync(Step);
-        await Task.Delay(1);
-        await Wait.UntilAsync(() => _machines.TrueForAll(machine => machine.Path.IsIdle), "the responses");
+        await _threads.WaitUntilIdleAsync();
+        await Wait.UntilAsync(() => !_machines.Exists(machine => machine.AwaitsHost), "the responses");
         foreach (var machine in _machines) await machine.CheckAccessAsync();
         Assert.False(_machines.Exists(machine => machine.Path.HasReadTooMuch), "A machine read a response without a limit.");
     }
@@ -252,6 +253,9 @@ public sealed class MachineSimulation
         public FaultyPath Path { get; }
 
         public MachineState State => _client.Current;
+
+        /// <summary>True while the real host owes the machine a response, or the rest of its list.</summary>
+        public bool AwaitsHost => !Path.IsIdle || (Path.IsReading && !State.IsCurrent);
 
         public MachineTime Time { get; }
 

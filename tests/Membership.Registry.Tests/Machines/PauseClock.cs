@@ -13,6 +13,19 @@ internal sealed class PauseClock : FakeTimeProvider
     /// <summary>The delays that are too long to be pauses between retries.</summary>
     public ConcurrentQueue<TimeSpan> LongDelays { get; } = [];
 
+    public MachineThreads Threads { get; } = new();
+
+    /// <summary>Moves the clock in steps until the condition holds. Each step waits until the machines have nothing left to do.</summary>
+    public Task RunUntilAsync(Func<bool> condition, TimeSpan step, string what) => Wait.UntilAsync(
+        async () =>
+        {
+            await Threads.WaitUntilIdleAsync();
+            if (condition()) return true;
+            Advance(step);
+            return false;
+        },
+        what);
+
     /// <summary>Waits until the client pauses, and ends that pause.</summary>
     /// <returns>The pause's length in seconds.</returns>
     public async Task<double> SkipPauseAsync()
