@@ -1,5 +1,6 @@
 using System.Globalization;
 using FsCheck;
+using FsCheck.Fluent;
 using Membership.State;
 using Membership.Testing.FsCheck;
 using Membership.Testing.Rules;
@@ -17,6 +18,9 @@ public sealed class NumberProperties(ITestOutputHelper output) : HistoryProperti
         (2, Generators.Any), (24, ValueGenerators.Allocate), (3, ValueGenerators.Set), (7, ValueGenerators.Remove), (2, ValueGenerators.EndScope),
         (3, MemberGenerators.Join), (1, NodeGenerators.Register), (4, TransactionGenerator.Transaction),
     ])));
+
+    private static readonly History TwoNodes =
+        History.Of(History.Empty.State.Limits, [new Upgrade(MembershipState.NewestVersion), .. Themes.Nodes(2), Request.Declare(Name, unique: true)]);
 
     [SeededProperty(40)]
     public Property No_number_has_two_holders_and_a_free_one_is_always_found() => AfterEveryPart(
@@ -39,8 +43,20 @@ public sealed class NumberProperties(ITestOutputHelper output) : HistoryProperti
         ("the greatest number is allocated", step => New(step).Any(sent => sent.Outcome.Results.Number == uint.MaxValue)));
 
     [SeededProperty(40)]
-    public Property A_released_number_is_reused_only_after_the_other_free_ones() => ForEvery(
-        OfNumbers,
+    public Property A_released_number_is_reused_only_after_the_other_free_ones() => ReusesLast(OfNumbers);
+
+    // The general histories seldom go around a range, so their counterexamples are long.
+    [SeededProperty(40)]
+    public Property The_same_holds_while_two_nodes_keep_changing_their_numbers() =>
+        ReusesLast(Arb.From(new Subject(25, _ => Gen.Elements([.. ChangesOf("n1"), .. ChangesOf("n2")])).After(TwoNodes), Shrink.Smaller));
+
+    private static IEnumerable<Command> ChangesOf(string node) =>
+    [
+        Request.Allocate(new(Node: node), Name, 0, 2), Request.Allocate(new(Node: node), Name, 1, 3), Request.RemoveValue(new(Node: node), Name),
+    ];
+
+    private Property ReusesLast(Arbitrary<History> histories) => ForEvery(
+        histories,
         history =>
         {
             var used = new HashSet<NetworkId?>();
