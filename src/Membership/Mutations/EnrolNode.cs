@@ -163,7 +163,7 @@ public sealed record EnrolNode(PublicKey PublicKey, NetworkId Network, uint KeyI
 
     private Code EnrolAgain(MutationContext c, NodeId id, Node node)
     {
-        var key = JoinKeyUse.FindUsable(c, KeyName, Proof, PublicKey);
+        var key = JoinKeyUse.FindValid(c, KeyName, Proof);
         if (c.State.Tables.OnlyAwaitsApproval(Network, id)) return KeepWaiting(c, id, node, key);
         if (c.State.Tables.IsSuspended(Network, id)) return RejectSuspended(c, id, node, key);
         if (key is { Enrols: true } && !node.UsedJoinKeys.Any(used => used.Name == KeyName))

@@ -12,8 +12,7 @@ internal static class JoinKeyTerms
     /// <summary>Lets a key that is new to a member take effect. Returns true when the member now has all terms of the key.</summary>
     public static bool Apply(MutationContext c, JoinKeyName name, JoinKeyRow key, NodeId id)
     {
-        // Nobody has approved this member for the terms of the key.
-        if (key.RequiresApproval)
+        if (IsNotMeantFor(c, key, id))
         {
             UsedKeys.Note(c.State, id, name, enrols: true, isApplied: false);
             return false;
@@ -33,7 +32,7 @@ internal static class JoinKeyTerms
     /// <summary>Tries a member's last key again, which has not taken effect wholly. The expiry stays, because each start would otherwise extend it.</summary>
     public static bool ApplyAgain(MutationContext c, JoinKeyName name, JoinKeyRow key, NodeId id)
     {
-        if (key.RequiresApproval) return false;
+        if (IsNotMeantFor(c, key, id)) return false;
         var lifetime = SetLifetime(c, name.Network, key, id);
         var tags = SetTags(c, name.Network, key, id);
         var isExpiryKept = !MayReplaceExpiry(c, name.Network, key, id) && EndOfMember(c, key) != c.State.Tables.Ends.OwnEndOf(name.Network, id);
@@ -44,6 +43,10 @@ internal static class JoinKeyTerms
 
     /// <summary>Gives a new member's node the lifetime of its key. Returns false when the node keeps another one.</summary>
     public static bool ApplyLifetime(MutationContext c, NetworkId network, JoinKeyRow key, NodeId id) => SetLifetime(c, network, key, id) != Term.Kept;
+
+    // Nobody has approved this member for the terms of the key, or they are another person's.
+    private static bool IsNotMeantFor(MutationContext c, JoinKeyRow key, NodeId id) =>
+        key.RequiresApproval || JoinKeyUse.IsForAnotherPerson(c, key, c.State.GetNode(id).PublicKey);
 
     private static Term SetLifetime(MutationContext c, NetworkId network, JoinKeyRow key, NodeId id)
     {

@@ -134,7 +134,7 @@ internal sealed partial class MembershipModel
     {
         var member = network.Member(node.Id)!;
         var used = node.UsedKeys.FindAll(held => held.Network == network.Id);
-        var key = LiveKey(m.Network, m.KeyId) is { Made.Enrols: true } live && live.Made.Verifier.Mac == m.Proof && IsFor(live, node) ? live : null;
+        var key = LiveKey(m.Network, m.KeyId) is { Made.Enrols: true } live && live.Made.Verifier.Mac == m.Proof ? live : null;
         if (member.AwaitsApproval && !node.IsSuspended) return EnrolWaiting(m, network, node, key);
         if (IsSuspended(network, node.Id))
         {
@@ -144,7 +144,7 @@ internal sealed partial class MembershipModel
             key = null;
         }
 
-        if (key is { Made.RequiresApproval: true })
+        if (key is not null && (key.Made.RequiresApproval || !IsFor(key, node)))
         {
             // The key gives an active member nothing, but counts as one of its keys.
             if (!used.Exists(held => held.Id == m.KeyId)) Remember(network, key, node, isApplied: false);
