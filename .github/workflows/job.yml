@@ -31,11 +31,11 @@ jobs:
     steps:
       - run: apt-get update -q && apt-get install -q -y --no-install-recommends ca-certificates curl git iproute2 libicu72 procps
       # The upgrades build the last release from the history.
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/setup-dotnet@v5
+      - uses: actions/setup-dotnet@v6
         with:
           dotnet-version: 11.0.x
       # Installs the programs whose Debian packages are too old.

@@ -16,7 +16,7 @@ jobs:
     outputs:
       parts: ${{ steps.list.outputs.parts }}
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - id: list
         run: echo "parts=$(basename -s .sh .ci/stages/release/*.sh | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
 
