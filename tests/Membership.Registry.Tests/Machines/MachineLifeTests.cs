@@ -87,6 +87,28 @@ public sealed class MachineLifeTests : IDisposable
         Assert.Equal((1, MachineStatus.Left), (_host.Count("/enrol"), machine.Current.Status));
     }
 
+    // The disk fails before the record is written, or after it.
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task A_logout_that_cannot_be_recorded_changes_nothing_even_after_a_restart(int failingProbe)
+    {
+        var (options, probes) = (_host.Options("https://a.invalid"), 0);
+        options.FileProbe = file =>
+        {
+            if (file == "node.leaving" && Volatile.Read(ref probes) > 0 && Interlocked.Decrement(ref probes) == 0) throw new IOException("The disk is full.");
+        };
+        await using var first = new MachineClient(_folder["agent"], options);
+        await Wait.UntilAsync(() => first.Current.IsCurrent, "the first list");
+
+        Volatile.Write(ref probes, failingProbe);
+        Assert.Contains("stays logged in", (await Assert.ThrowsAsync<IOException>(() => first.LeaveAsync())).Message, StringComparison.Ordinal);
+        await first.DisposeAsync();
+
+        await using var second = await ConnectAsync();
+        Assert.Equal((MachineStatus.Member, 0), (second.Current.Status, _host.Count(Logout)));
+    }
+
     [Fact]
     public async Task The_application_s_saved_state_counts_until_the_folder_has_its_own()
     {
