@@ -30,6 +30,17 @@ public sealed class FeedProperties(ITestOutputHelper output) : HistoryProperties
     [SeededProperty(20)]
     public Property The_same_holds_through_outages_and_clock_jumps() => ForEvery(DateProperties.OfOutages, Follow);
 
+    [Fact]
+    public void A_lost_network_is_in_the_next_page_although_the_peer_gains_two() => Follow(History.Of(
+        History.Empty.State.Limits,
+        [
+            new Upgrade(MembershipState.NewestVersion), .. Themes.Nodes(6),
+            Request.Create("red", "n1", JoinRule.Open, enterprise: true), Request.Create("green", "n2", JoinRule.Open, enterprise: true),
+            Request.Create("gold", "n2", JoinRule.Open, enterprise: true), Request.Join("red", "n3"), Request.Join("green", "n3"),
+            Request.Join("gold", "n4"), Request.Join("gold", "n5"), Request.Join("gold", "n6"), .. Enumerable.Repeat(new Advance(1), 7),
+            Request.Transaction(Request.Admin, [], [Request.Leave("green", "n3"), Request.Join("red", "n2"), Request.Join("gold", "n3")]),
+        ]));
+
     private static void Follow(History history)
     {
         var (agents, events, shared) = (new Dictionary<NodeId, Agent[]>(), new List<AppliedEvent>(), new Dictionary<PeerSight, SharedPeers>());
