@@ -75,6 +75,7 @@ public sealed class ExpiryProperties(ITestOutputHelper output) : LifetimePropert
 
         // So do their numbers, because a hold can still bring such a record back.
         if (PartsOf(step.Mutation).Any(part => part is AllocateValue)) return;
+        if (step.After.Tables.Machines.Plan is { } plan && step.Emitted<ValueSet>().Any(set => set.Name == plan.ValueName)) return;
 
         var expected = LogStep.Of(Swept(step.Before, step.Entry.Time), step.Entry);
         if (expected.Code == Code.StaleCredential && IsByTokenOfAnotherNetwork(step)) Assert.NotEqual(Code.Ok, step.Code);

@@ -34,6 +34,8 @@ public sealed class ValueProperties(ITestOutputHelper output) : HistoryPropertie
         Histories.OfValues,
         step =>
         {
+            // The state machine gives addresses by itself. MachineProperties checks that they stay.
+            var address = step.After.Tables.Machines.Plan?.ValueName;
             var expected = step.Before.Values().Where(value => Exists(step.After, value.Scope)).ToDictionary(value => (value.Scope, value.Name));
             foreach (var (remove, _) in step.Sent<RemoveValue>().Where(sent => sent.Outcome.IsOk)) expected.Remove((remove.Scope, remove.Name));
             foreach (var ((scope, name, content), outcome) in step.Sent<SetValue>().Where(sent => sent.Outcome.IsOk))
@@ -44,10 +46,11 @@ public sealed class ValueProperties(ITestOutputHelper output) : HistoryPropertie
             foreach (var (allocate, outcome) in step.Sent<AllocateValue>().Where(sent => sent.Outcome is { IsOk: true, Results.Flag: false }))
                 expected.Add((allocate.Scope, allocate.Name), new(allocate.Scope, allocate.Name, $"{outcome.Results.Number}", outcome.Revision));
 
-            Assert.Equal(expected.Values.ToHashSet(), step.After.Values().ToHashSet());
-            Assert.Equal(expected.Count, step.After.Counts.Values);
-            Assert.Equal(expected.Values.Sum(value => value.Name.Length + value.Content.Bytes.Length + 128), step.After.Counts.ValueBytes);
-            if (!step.Sent<RemoveValue>().Any()) Assert.Empty(step.Emitted<ValueRemoved>());
+            var all = expected.Values.Where(value => value.Name != address).Concat(step.After.Values().Where(value => value.Name == address)).ToHashSet();
+            Assert.Equal(all, step.After.Values().ToHashSet());
+            Assert.Equal(all.Count, step.After.Counts.Values);
+            Assert.Equal(all.Sum(value => value.Name.Length + value.Content.Bytes.Length + 128), step.After.Counts.ValueBytes);
+            if (!step.Sent<RemoveValue>().Any()) Assert.All(step.Emitted<ValueRemoved>(), removed => Assert.Equal(address, removed.Name));
         },
         ("a member with a value leaves", step => step.Had<LeaveNetwork>(Code.Ok) && LosesValues(step)),
         ("a member with a value is kicked", step => step.Had<KickMember>(Code.Ok) && LosesValues(step)),
