@@ -46,6 +46,16 @@ internal static class MachineLogs
 
     public static Arbitrary<Log> All { get; } = Histories.Convert(history => new Log(history), log => log.History);
 
+    /// <summary>An admin tries to approve a machine whose person is an admin too. Thousands of random logs do not get that far.</summary>
+    public static Log WaitingAdmin { get; } = new(History.Of(
+        History.Empty.State.Limits,
+        [
+            new Upgrade(MembershipState.NewestVersion), .. Opening, Promote("red", "n2"),
+            CreateKey("red", 3).With(Field.Of<CreateJoinKey>(
+                "enrols requires_approval external_id=ann", key => key with { Enrols = true, RequiresApproval = true, ExternalId = "ann" })),
+            Enrol("red", "m2", 3), Approve("red", "m2") with { Sender = "n2" },
+        ]));
+
     public static IReadOnlyList<(string Row, string Outcome)> HardPairs { get; } =
     [
         ("set_address_range", "range_full"), ("set_address_range", "value.set"), ("set_value", "value_taken"), ("allocate_value", "range_full"),
