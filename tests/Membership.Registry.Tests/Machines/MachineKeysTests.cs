@@ -56,6 +56,44 @@ public sealed class MachineKeysTests : IDisposable
     }
 
     [Fact]
+    public void A_restore_during_a_rotation_keeps_the_next_key_and_retires_no_other()
+    {
+        var (oldest, _) = (Rotate("one"), Rotate("one"));
+        using var keys = Open();
+        var (stored, former, next) = (keys.Current, keys.FindOthers(Restored)[0], keys.Prepare());
+
+        keys.Switch(stored, former, Restored);
+
+        Assert.Same(next, keys.Next);
+        Assert.Equal([next.PublicKey, stored.PublicKey, oldest], PublicKeysOf(keys.FindOthers("a later restore")));
+    }
+
+    [Fact]
+    public void A_late_response_does_not_undo_a_rotation()
+    {
+        Rotate("one");
+        using var keys = Open();
+        var (stored, former, next) = (keys.Current, keys.FindOthers(Restored)[0], keys.Prepare());
+        keys.Switch(stored, next, Restored);
+
+        keys.Switch(stored, former, Restored);
+
+        Assert.Same(next, keys.Current);
+    }
+
+    [Fact]
+    public void A_damaged_next_key_does_not_prevent_a_rotation()
+    {
+        Rotate("one");
+        File.WriteAllText(Path.Combine(Home, "node.key.next"), "torn");
+
+        var replaced = Rotate("one");
+
+        using var keys = Open();
+        Assert.Equal(replaced, keys.FindOthers(Restored)[0].PublicKey);
+    }
+
+    [Fact]
     public void A_new_key_inherits_nothing_from_a_deleted_one()
     {
         Rotate("one");

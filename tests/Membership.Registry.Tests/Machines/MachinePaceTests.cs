@@ -100,6 +100,7 @@ public sealed class MachinePaceTests : IDisposable
 
     [Theory]
     [InlineData("join_token_invalid", true)]
+    [InlineData("wrong_cluster", true)]
     [InlineData("suspended", false)]
     [InlineData("approval_pending", false)]
     [InlineData("rate_limited", false)]
