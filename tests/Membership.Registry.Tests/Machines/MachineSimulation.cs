@@ -119,6 +119,8 @@ public sealed class MachineSimulation
             if (place is Place.Link || random.Next(4) == 0) await machine.RebootAsync(keepsState: place is not Place.Link);
         }
 
+        // A machine needs time to notice a fault. But one without a state is current only after a whole list, and a slow link then soon breaks again.
+        var firstCountedStep = place is Place.Link ? 0 : StepsPerLastingFault * 2 / 3;
         var late = _machines.ToHashSet();
         for (var step = 0; step < StepsPerLastingFault; step++)
         {
@@ -126,7 +128,7 @@ public sealed class MachineSimulation
             await StepAsync(world);
             var present = await FindNodesAsync();
             Assert.True(nodes.SequenceEqual(present), $"A machine lost its node after {step * Step}.");
-            if (step >= StepsPerLastingFault * 2 / 3) late.RemoveWhere(machine => machine.State.IsCurrent);
+            if (step >= firstCountedStep) late.RemoveWhere(machine => machine.State.IsCurrent);
         }
 
         Assert.True(late.Count == 0, $"{late.Count} machines did not get current: {late.FirstOrDefault()?.State.Failure?.Message}");
