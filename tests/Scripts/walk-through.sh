@@ -286,7 +286,7 @@ upgrade() {
 
 step "Install" install
 step "Fill it" fill
-step "Review a new cluster" review_finds "" "" "1 1" ""
+step "Review a new cluster" review_finds "" "" "" "1 1" ""
 step "Make certificates" make_certificates
 step "Renew certificates" renew
 step "Back up" on a "$(block "Back up" 1)"
@@ -308,4 +308,4 @@ all_commands_ran() {
 step "Every command of the pages ran" all_commands_ran
 [ -f "$former" ] || cannot "there is no program of a former release for the upgrade"
 step "Upgrade" upgrade
-step "Review the upgraded cluster" review_finds "2 old" "2 [0-9]+" "1 1 2 2" "2 2"
+step "Review the upgraded cluster" review_finds "" "2 old" "2 [0-9]+" "1 1 2 2" "2 2"
