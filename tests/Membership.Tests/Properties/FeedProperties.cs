@@ -30,6 +30,13 @@ public sealed class FeedProperties(ITestOutputHelper output) : HistoryProperties
     [SeededProperty(20)]
     public Property The_same_holds_through_outages_and_clock_jumps() => ForEvery(DateProperties.OfOutages, Follow);
 
+    [SeededProperty(10)]
+    public Property The_same_holds_while_nodes_gain_and_lose_several_networks_at_once() => ForEvery(
+        MeshHistories.Overlapping,
+        Follow,
+        ("the rules change", step => step.Emitted<PeerRulesChanged>().Any()),
+        ("a node leaves", step => step.Emitted<NetworkLeft>().Any()));
+
     [Fact]
     public void A_lost_network_is_in_the_next_page_although_the_peer_gains_two() => Follow(History.Of(
         History.Empty.State.Limits,
@@ -40,6 +47,33 @@ public sealed class FeedProperties(ITestOutputHelper output) : HistoryProperties
             Request.Join("gold", "n4"), Request.Join("gold", "n5"), Request.Join("gold", "n6"), .. Enumerable.Repeat(new Advance(1), 7),
             Request.Transaction(Request.Admin, [], [Request.Leave("green", "n3"), Request.Join("red", "n2"), Request.Join("gold", "n3")]),
         ]));
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Only_the_peers_of_a_lost_network_count_as_losses(bool byRule)
+    {
+        var steps = History.Of(
+        [
+            new Upgrade(MembershipState.NewestVersion), .. Themes.Nodes(4),
+            Request.Create("red", "n2", JoinRule.Open, enterprise: true), Request.Join("red", "n1"),
+            Request.Create("blue", "n3", JoinRule.Open, enterprise: true), Request.Join("blue", "n1"), Request.Join("blue", "n4"),
+            Request.Create("green", "n2", JoinRule.Open, enterprise: true), Request.Join("green", "n3"),
+            Request.Create("gold", "n2", JoinRule.Open, enterprise: true), Request.Join("gold", "n3"),
+            byRule ? Request.SetPeerRules("red", ("web", "db")) : Request.Leave("red", "n1"), Request.Join("green", "n1"), Request.Join("gold", "n1"),
+        ]).Steps.ToArray();
+        var (before, after) = (steps[^4].After, steps[^1].After);
+        var nodes = after.Nodes().Order().ToArray();
+        PeerView View(MembershipState state) => new(state, new(nodes[0]));
+        PeerEvents events = from => steps.SelectMany(step => step.Events).Where(applied => applied.Revision >= from);
+
+        // Without room for losses, the page removes each peer that has lost something.
+        var feed = new PeerFeed(sample: null, PeerView.PageBytes, lossBytes: 0);
+        var list = feed.Continue(View(before), cursor: null, events, new());
+        var page = feed.Continue(View(after), list.Cursor, events, new());
+
+        Assert.Equal([nodes[1]], page.Removed);
+    }
 
     private static void Follow(History history)
     {

@@ -8,6 +8,8 @@ namespace Membership.Tests.Properties;
 /// <summary>Histories of two networks with peer rules, in which machines enrol with their own keys, change their tags, and are suspended.</summary>
 internal static class MeshHistories
 {
+    private static readonly string[] Colours = ["red", "blue", "green", "gold", "pink"];
+
     public static Field Enrols { get; } = Field.Of<CreateJoinKey>("enrols", key => key with { Enrols = true });
 
     public static Arbitrary<History> All { get; } = Arb.From(
@@ -23,6 +25,16 @@ internal static class MeshHistories
         }.After(Opening()),
         Shrink.Smaller);
 
+    /// <summary>Few nodes in many networks, so that one page can add and remove several of the networks that two nodes share.</summary>
+    public static Arbitrary<History> Overlapping { get; } = Arb.From(
+        new Subject(60, Overlap).After(History.Of(
+        [
+            new Upgrade(MembershipState.NewestVersion), .. Themes.Nodes(6),
+            .. Colours.Select(network => Request.Create(network, "n1", JoinRule.Open, enterprise: true)),
+            .. from network in Colours from node in Enumerable.Range(2, 5) select Request.Join(network, $"n{node}"),
+        ])),
+        Shrink.Smaller);
+
     private static History Opening() => History.Of(
     [
         new Upgrade(MembershipState.NewestVersion), Request.Register("n1"), Request.Register("n2"),
@@ -36,6 +48,14 @@ internal static class MeshHistories
 
     private static Request Key(string network, uint id, string tag) =>
         Request.CreateKey(network, id).With(Enrols).With(Field.Of<CreateJoinKey>($"tags={tag}", key => key with { Tags = [tag] }));
+
+    private static Gen<Command> Overlap(Picker pick) =>
+        from network in Gen.Elements(Colours)
+        from node in Gen.Elements("n2", "n3", "n4")
+        from request in Gen.Elements(
+            Request.Join(network, node), Request.Leave(network, node), Request.Tag(network, node, "web"),
+            Request.SetPeerRules(network, ("web", "web")), Request.SetPeerRules(network, (TagPair.Any, TagPair.Any)))
+        select (Command)request;
 
     private static Gen<Command> Enrol(Picker pick) =>
         from network in Gen.Elements("red", "blue")
