@@ -11,16 +11,16 @@ namespace Membership.Registry.Tests.Catalogue;
 internal sealed class CommandPage(CommandEntry entry, Example example)
 {
     // No cluster can be held below this state version, so a page mentions only later ones.
-    private const uint LowestHeldVersion = 13;
+    private const uint LowestHeldVersion = 14;
+
+    private static readonly string[] Columns = ["Code", "HTTP", "Condition"];
 
     private readonly CommandDefinition _definition = CommandPages.DefinitionOf(entry);
 
     // The form makes a mutation with blank fields while it describes itself.
     private Mutation? Mutation => (_definition.Receive(Message.Describing(new(isRequest: true))) as MutationCommand)?.Mutation;
 
-    public static string TableOf(IEnumerable<CommonCheck> checks) => Markdown.Table(
-        ["Code", "HTTP", "Condition"],
-        checks.Select(check => new[] { Markdown.Codes(check.Codes.Select(code => code.ToName())), StatusOf(check.Codes), check.When }));
+    public static string TableOf(IEnumerable<CommonCheck> checks) => Markdown.Table(Columns, checks.Select(CellsOf));
 
     public override string ToString()
     {
@@ -29,7 +29,11 @@ internal sealed class CommandPage(CommandEntry entry, Example example)
         return string.Join("\n\n", parts) + "\n";
     }
 
-    private static string StatusOf(IEnumerable<Code> codes) => string.Join(", ", codes.Select(code => code.ToHttpStatus()).Distinct());
+    private static string[] CellsOf(CommonCheck check) =>
+        [Markdown.Codes(check.Codes.Select(code => code.ToName())), string.Join(", ", check.Codes.Select(code => code.ToHttpStatus()).Distinct()), check.When];
+
+    private static string[] CellsOf(RejectionRow row) =>
+        row.Code is { } code ? CellsOf(new CommonCheck([code], row.When)) : [RejectionRow.StepKey, "", row.When];
 
     private IEnumerable<string> Head()
     {
@@ -41,10 +45,9 @@ internal sealed class CommandPage(CommandEntry entry, Example example)
     private IEnumerable<string> ExampleSection()
     {
         yield return "## Example";
-        yield return Markdown.Paragraph(example.Signer is { } node
-            ? $"Node {node} sends this request in a [signed envelope](../credentials.md), over TCP or as `POST /v1/{entry.Name}`. The envelope's payload "
-                + "also has `signer`, `cluster`, `request_id` and `issued_at`."
-            : $"A registry admin sends this request with its [token](../credentials.md), over TCP or as `POST /v1/{entry.Name}`:");
+        yield return example.Signer is { } node
+            ? $"Node {node} sends this in a [signed envelope](../credentials.md#signed-requests):"
+            : "A registry admin sends this with its [token](../credentials.md#tokens):";
         yield return Markdown.Block("json", example.Request);
         yield return "The replica responds:";
         yield return Markdown.Block("json", example.Answer);
@@ -60,18 +63,18 @@ internal sealed class CommandPage(CommandEntry entry, Example example)
 
     private IEnumerable<string> Rejections()
     {
-        var own = entry.Rejections.Select((row, index) => row.Code is { } code
-            ? [$"{index + 1}", $"`{code.ToName()}`", StatusOf([code]), row.When]
-            : new[] { $"{index + 1}", RejectionRow.StepKey, "", row.When });
+        // The checks of the fields come before the common ones.
+        var early = entry.Rejections.ElementAtOrDefault(1)?.Code == Code.Backbone ? 2 : 1;
+        string[][] rows =
+        [
+            .. entry.Rejections.Take(early).Where(row => row.When != SharedRejections.BadField.When).Select(CellsOf),
+            .. Mutation is null ? [] : CommonChecks.SpecificTo(entry).Select(CellsOf),
+            .. entry.Rejections.Skip(early).Select(CellsOf),
+        ];
+        var common = $"[common checks](common-checks.md#{(Mutation is null ? "queries-and-operator-commands" : "mutations")})";
         yield return "## Rejections";
-        yield return Markdown.Table(["", "Code", "HTTP", "Condition"], own);
-
-        var section = Mutation is null ? "queries-and-operator-commands" : "mutations";
-        var lastCheckOfFields = entry.Rejections.ElementAtOrDefault(1)?.Code == Code.Backbone ? 2 : 1;
-        var order = $"The checks run in this order, with the [common checks](common-checks.md#{section}) after check {lastCheckOfFields}.";
-        List<CommonCheck> specific = Mutation is null ? [] : [.. CommonChecks.SpecificTo(entry)];
-        yield return specific.Count == 0 ? order : $"{order} Those include:";
-        if (specific.Count > 0) yield return TableOf(specific);
+        yield return rows is [] ? $"Only the {common} apply." : $"Besides the {common}, these run in order:";
+        if (rows is not []) yield return Markdown.Table(Columns, rows);
 
         if (Mutation?.SinceVersion() is not (> LowestHeldVersion and var version)) yield break;
         yield return $"A cluster with a [state version](../formats.md#state-versions) below {version} returns `unknown_command`.";
@@ -99,15 +102,13 @@ internal sealed class CommandPage(CommandEntry entry, Example example)
         }
 
         if (entry.Events.Any(row => row.Cause is not null)) yield return "The value in parentheses is the [cause](common-checks.md#events).";
-        if (entry.MayYieldNoEvent) yield return "A request with no other event can emit [`request.recorded`](common-checks.md#events).";
     }
 
     private IEnumerable<string> Answer()
     {
         var rows = FieldTable.OfAnswer(entry, _definition);
-        var frame = $"A successful response has the `type` `{_definition.AnswerType}` and the state's `revision`";
         yield return "## Response";
-        yield return rows.Count == 0 ? $"{frame}." : $"{frame}, and these fields:";
+        yield return rows.Count == 0 ? "It has only `type` and `revision`." : "Besides `type` and `revision`, it has:";
         if (rows.Count > 0) yield return Markdown.Table(["Field", "Type", "Present", "Meaning"], rows);
     }
 

@@ -44,8 +44,8 @@ internal static partial class CommandPages
 
             # Commands
 
-            Each command's page gives an example, its fields, its checks in order, and its effects, as of the newest state version. A command's wire name
-            is also its HTTP route.
+            Each command's page gives an example, its fields, its checks in order, and its effects, as of the newest state version. Send a command
+            [over TCP](protocol.md), or as `POST /v1/NAME` [over HTTP](../call/http.md).
 
             The methods belong to `IMembership`. Those for `cluster_…`, `correct_cluster_time` and `snapshot_read` exist only on `MembershipClient`.
             Each [CLI](../call/command-line.md) command lists its options with `--help`.
@@ -69,8 +69,8 @@ internal static partial class CommandPages
 
         # Common checks
 
-        The replica runs these checks after validating a request's fields, and before the remaining checks on the [command's page](../commands.md).
-        The first failure determines the [error code](../codes.md). A rejected command has no effect.
+        The replica first validates a request's [fields](#fields), and rejects the backbone where the [command's page](../commands.md) says so. It then runs
+        these checks, and finally the others on that page. The first failure determines the [error code](../codes.md). A rejected command has no effect.
 
         ## Mutations
 
@@ -89,14 +89,6 @@ internal static partial class CommandPages
         - Every mutation takes `audit_reason` and `on_behalf_of` for the [audit trail](../mutations.md#audit-annotations), and `idempotency_key` or
           `request_id` for [retries](../retries.md).
         - Every query takes the [consistency options](../queries.md#consistency): `consistency`, `max_lag_ms`, `min_revision` and `at_revision`.
-
-        ## Role checks
-
-        Mutations that need a role in a network share two checks of the caller:
-
-        - A node that is not a member gets `not_a_member`. If it may not see the network, it gets `network_not_found` instead.
-        - A caller with the wrong identity gets `not_authorized`. That is a node that sends another node's id in `node_id`, another network's admin token,
-          or an unregistered key.
 
         ## Full state
 

@@ -94,8 +94,7 @@ internal static class MemberCatalogue
             Effects = $"""
                 - The membership is deleted.
                 {Departed}
-                - The tokens that the member set are revoked: the admin token is deleted, the join token is replaced with one that admits nobody, and join keys
-                  created with the admin token are revoked.
+                {RevokedTokens}
                 - The member gets a [removal](../admission.md#removals), so it cannot rejoin with the join keys that admitted it, and plans skip it.
                 """,
             Events =
@@ -142,7 +141,7 @@ internal static class MemberCatalogue
             WhenFull = FullState.Reserve,
             Effects = """
                 - The target gets the `member` role.
-                - The invites and join keys that it issued for the network are revoked.
+                - The tokens, invites and join keys that it issued for the network are revoked.
                 """,
             Events = [new("member.demoted", "Always."), .. TokensEnd, KeyEndsByDemotion, InviteEndsByDemotion],
             Answer = new() { ["role"] = "Always `member`." },

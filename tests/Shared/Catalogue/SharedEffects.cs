@@ -13,8 +13,7 @@ internal static class SharedEffects
         """;
 
     public const string Activated = """
-        - Once it is active, the member gets its [name and address](../machines.md), if its machine has sent a host name and the registry has a range. A member
-          that a join key has admitted first waits for any enrolment steps of the hosts.
+        - Once it is active and any [enrolment steps](../machines.md#enrolment-steps) have run, the member gets its [name and address](../machines.md).
         """;
 
     public const string Admitted = $"""
@@ -31,14 +30,11 @@ internal static class SharedEffects
         """;
 
     public const string Succession = """
-        - If the owner departs, its [successor](../admission.md#succession) is an admin that is neither a [guest](../admission.md#guests) nor suspended. Admins
-          that never expire are preferred, and ties go to the one that joined first. Without such an admin, the registry becomes the owner. A network with no
-          members left is not deleted.
+        - If the owner departs, an admin or the registry [succeeds it](../admission.md#succession).
         """;
 
     public const string RevokedTokens = """
-        - The tokens that the member set are revoked: the admin token is deleted, the join token is replaced with one that admits nobody, and join keys
-          created with the admin token are revoked.
+        - The tokens that the member set are [revoked](../admission.md#token-revocation), with the join keys that its admin token created.
         """;
 
     /// <summary>The events that any mutation can yield, in place of another event or beside its own. The page of common checks describes them.</summary>

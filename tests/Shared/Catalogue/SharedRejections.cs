@@ -53,7 +53,7 @@ internal static class SharedRejections
     };
 
     /// <summary>The last check of the role gate.</summary>
-    public static RejectionRow ActsForOther { get; } = new(NotAuthorized, "The caller has the [wrong identity](common-checks.md#role-checks).");
+    public static RejectionRow ActsForOther { get; } = new(NotAuthorized, "The caller has the [wrong identity](../mutations.md#role-checks).");
 
     /// <summary>The first checks of a mutation that needs the role <c>owner</c>.</summary>
     public static RejectionRow[] OwnerGate { get; } = RoleGate(
@@ -107,7 +107,7 @@ internal static class SharedRejections
         BadField,
         NamesBackbone,
         UnknownNetwork,
-        new(ActorNotAMember, "The calling node is [not a member](common-checks.md#role-checks)."),
+        new(ActorNotAMember, "The calling node is [not a member](../mutations.md#role-checks)."),
         new(RoleRequired, lacksRole),
         ActsForOther,
     ];

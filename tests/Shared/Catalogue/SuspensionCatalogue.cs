@@ -26,15 +26,8 @@ internal static class SuspensionCatalogue
             ],
             WhenFull = FullState.Reserve,
             Effects = """
-                - A suspended member is nobody's [peer](list_peers.md), and its own peer list is empty. It cannot get a [certificate](get_certificate.md), and
-                  sees only what an outsider sees of the network.
-                - It gets `suspended` for any write that refers to the network, including [re-enrolment](enrol_node.md), and for deregistering itself. It can
-                  still renew its lease, rotate its key and use its other networks. It can set its node values only while it is active in another network.
-                - Its join keys, its invites and the tokens that it set are disabled until it is resumed.
-                - It cannot be made the owner, and succession skips it.
-                - If it departs for any reason, it gets a [removal](../admission.md#removals) with the cause `suspended`. Until you call
-                  [`lift_removal`](lift_removal.md), its join keys reject the machine, and enrolling with another key gets `suspended`. Any other admission
-                  makes it a suspended member again.
+                - The [suspension rules](../admission.md#suspension) apply to the member, and to the join keys, invites and tokens that it issued.
+                - If it departs for any reason, a [removal](../admission.md#removals) keeps it suspended until you call [`lift_removal`](lift_removal.md).
                 - Suspension does not invalidate existing certificates, or stop a new key pair from enrolling with a reusable join key.
                 - Resuming a member that [waits for approval](../admission.md#approval) approves it. Suspending it turns the wait into an ordinary suspension.
                   If the caller is a [guest](../admission.md#guests), either decision gives the member the guest's expiry, unless it has an earlier one.
