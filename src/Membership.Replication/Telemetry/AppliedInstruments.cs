@@ -79,7 +79,7 @@ internal sealed class AppliedInstruments
 }
 
 /// <summary>The counters that the Pilot registry also has. In Prometheus they have the same names as the counters of that registry.</summary>
-/// <remarks>Source: reference/events.md. A Prometheus exporter turns the first name into <c>pilot_invites_sent_total</c>.</remarks>
+/// <remarks>Source: reference/metrics.md. A Prometheus exporter turns the first name into <c>pilot_invites_sent_total</c>.</remarks>
 internal sealed class PilotCounters(Meter meter)
 {
     private readonly GuardedCounter<long> _sent = meter.CreateCounter<long>("pilot.invites.sent", "{invite}", "Invites sent.");

@@ -5,6 +5,11 @@ using Membership.TestSupport.Catalogue;
 namespace Membership.Registry.Tests.Allocations;
 
 /// <summary>A request allocates about as much in a large fleet as in a small one, unless it has an exemption.</summary>
+/// <remarks>
+/// The requests of <see cref="ExampleStory"/> run as successes, rejections and dry runs, with 100 and 3 000 leased nodes. Clock skew, outages and mass expiry
+/// are measured on immutable states. The handlers, and commands that need more than a state, are measured on a replica before and after an outage. The test
+/// cannot detect a scan that allocates nothing.
+/// </remarks>
 [Trait("Category", "Extended")]
 public sealed class FleetSizeTests
 {
