@@ -21,10 +21,14 @@ internal sealed record SentSight(SeenNode[] Nodes, PeerSight Sight, ImmutableArr
         if (!Sight.Managed.SequenceEqual(later.Sight.Managed))
             found.AddRange(PeerSuspects.WithValue(view, key => view.State.Tables.Values.DeclarationOf(key.Name) is { Readers: ValueAccess.Holder }));
 
-        foreach (var former in Nodes)
+        foreach (var former in Nodes.Where(one => one.Node != view.Selection.Node))
         {
             var present = Array.BinarySearch(later.Nodes, former) is >= 0 and var place ? later.Nodes[place] : default;
-            if (present != former) found.Add(new(former.Node, IsOfNetwork: true, IsLoss: FindKept(view, former.Node) != former));
+
+            // Two sets of several networks can have the same summary.
+            if (present == former && present.Networks == 1) continue;
+            var kept = FindKept(view, former.Node);
+            if (kept != former || kept != present) found.Add(new(former.Node, IsOfNetwork: true, IsLoss: kept != former));
         }
 
         found.AddRange(later.Nodes.Where(one => !Includes(one.Node)).Select(static one => new Suspect(one.Node, IsOfNetwork: true)));

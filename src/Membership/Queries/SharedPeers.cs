@@ -25,8 +25,12 @@ internal readonly record struct SeenNode(NodeId Node, ushort Networks = 0, ushor
 {
     public const int Bytes = 8;
 
-    /// <summary>Adds a network. An odd factor keeps the hashes of any two single networks apart.</summary>
-    public SeenNode With(NetworkId network) => new(Node, (ushort)(Networks + 1), (ushort)(Hash + ushort.RotateLeft((ushort)(network.Value * 40_503), 7)));
+    /// <summary>Adds a network. The hash keeps any two single networks apart. It is not linear, so that 1 and 4 differ from 2 and 3.</summary>
+    public SeenNode With(NetworkId network)
+    {
+        var mixed = (ushort)(network.Value * 40_503);
+        return new(Node, (ushort)(Networks + 1), (ushort)(Hash + (ushort)((mixed ^ (mixed >> 7)) * 40_503u)));
+    }
 
     public int CompareTo(SeenNode other) => Node.CompareTo(other.Node);
 }

@@ -48,6 +48,16 @@ public sealed class FeedProperties(ITestOutputHelper output) : HistoryProperties
             Request.Transaction(Request.Admin, [], [Request.Leave("green", "n3"), Request.Join("red", "n2"), Request.Join("gold", "n3")]),
         ]));
 
+    [Fact]
+    public void A_peer_is_sent_again_if_its_shared_networks_keep_their_count_and_the_sum_of_their_ids() => Follow(History.Of(
+    [
+        new Upgrade(MembershipState.NewestVersion), .. Themes.Nodes(2),
+        .. Enumerable.Range(1, 4).Select(id => Request.Create($"net{id}", "n1", JoinRule.Open, enterprise: true)),
+        Request.Join("net1", "n2"), Request.Join("net4", "n2"), .. Enumerable.Repeat(new Advance(1), 7),
+        Request.Transaction(
+            Request.Admin, [], [Request.Join("net2", "n2"), Request.Join("net3", "n2"), Request.Leave("net1", "n2"), Request.Leave("net4", "n2")]),
+    ]));
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
