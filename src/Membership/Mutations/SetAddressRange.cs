@@ -50,8 +50,7 @@ public sealed record SetAddressRange(IPNetwork? Range, string? ValueName = null)
         if (former is not null && former.ValueName != valueName && !c.State.Tables.Machines.Holders.IsEmpty) return Code.ValueNameInUse;
 
         var keepsBase = Range is { } range && range.BaseAddress.Equals(former?.Range.BaseAddress);
-        var (from, to) = NumberKey.RangeOf(1, former?.Last ?? 0);
-        var addressed = c.State.Tables.Machines.Holders.CountBetween(from, to);
+        int? addressed = keepsBase || former is null ? null : CountAddressed(c.State.Tables, former);
 
         var saved = c.State.Save();
         RangeChange.Store(c, Range, valueName);
@@ -62,11 +61,23 @@ public sealed record SetAddressRange(IPNetwork? Range, string? ValueName = null)
         }
 
         c.State.Release(saved);
-        c.Results = new() { Moved = (uint)(keepsBase || former is null ? renumbered : addressed) };
+        c.Results = new() { Moved = (uint)(addressed ?? renumbered) };
         return Code.Ok;
     }
 
-    // Gives new numbers to the members beyond the range, and returns how many. Null means that they don't all fit.
+    private static int CountAddressed(in Tables t, AddressPlan plan)
+    {
+        var (from, to) = NumberKey.RangeOf(1, plan.Last);
+        var count = 0;
+        foreach (var (holder, _) in t.Machines.Holders.Between(from, to))
+        {
+            if (Addresses.IsLive(t, holder)) count++;
+        }
+
+        return count;
+    }
+
+    // Gives new numbers to the members beyond the range, and returns how many are live. Null means that they don't all fit.
     private static int? Renumber(MutationContext c)
     {
         if (c.State.Tables.Machines.Plan is not { } plan) return 0;
@@ -75,7 +86,7 @@ public sealed record SetAddressRange(IPNetwork? Range, string? ValueName = null)
         {
             if (!c.State.TryGetNetwork(network, out _)) continue;
             if (Activation.GiveAddress(c, network, node) != Code.Ok) return null;
-            count++;
+            if (c.State.Tables.HasMember(network, node)) count++;
         }
 
         return count;

@@ -42,11 +42,14 @@ internal static class Addresses
         var (from, to) = NumberKey.RangeOf(number, number);
         foreach (var (holder, _) in t.Machines.Holders.Between(from, to))
         {
-            if (t.Networks.ContainsKey(holder.Network) && t.HasMember(holder.Network, holder.Node)) holders.Add(holder);
+            if (IsLive(t, holder)) holders.Add(holder);
         }
 
         return holders;
     }
+
+    /// <summary>Returns false for a member that has expired or whose network is deleted. It keeps its number until the sweep.</summary>
+    public static bool IsLive(in Tables t, NumberKey holder) => t.Networks.ContainsKey(holder.Network) && t.HasMember(holder.Network, holder.Node);
 
     /// <summary>Counts the addresses of the stored range that a member has.</summary>
     public static int CountUsed(in Tables t, AddressPlan plan) => t.Machines.Taken.CountBetween(1, plan.Last + 1);

@@ -38,7 +38,7 @@ internal sealed partial class MembershipModel
         var valueName = m.ValueName ?? Hosts?.ValueName ?? "address.number";
         if (valueName != Hosts?.ValueName && Numbers is not []) return Code.ValueNameInUse;
 
-        var (restore, former, addressed) = (Save(), Range, Numbers.Count(held => IsUsable(held.Number)));
+        var (restore, former, addressed) = (Save(), Range, Numbers.Count(held => IsUsable(held.Number) && IsLive(held)));
         StoreRange(m.Range, valueName);
         var beyond = Numbers.Where(held => held.Number > LastNumber && Network(new(held.Network)) is not null).Order().ToList();
         if (beyond.Exists(held => GiveAddress(Network(new(held.Network))!, held.Node) != Code.Ok))
@@ -48,8 +48,10 @@ internal sealed partial class MembershipModel
         }
 
         var movesAll = former is { } old && !old.BaseAddress.Equals(Range?.BaseAddress);
-        _results = new(Number: (uint)(movesAll ? addressed : beyond.Count));
+        _results = new(Number: (uint)(movesAll ? addressed : beyond.Count(IsLive)));
         return Code.Ok;
+
+        bool IsLive((uint Number, uint Node, ushort Network) held) => Network(new(held.Network))?.Member(held.Node) is { } member && !IsExpired(member);
     }
 
     private void StoreRange(IPNetwork? range, string valueName)
