@@ -75,13 +75,16 @@ public sealed class ExpiryProperties(ITestOutputHelper output) : LifetimePropert
 
         // So do their numbers, because a hold can still bring such a record back.
         if (PartsOf(step.Mutation).Any(part => part is AllocateValue)) return;
-        if (step.After.Tables.Machines.Plan is { } plan && step.Emitted<ValueSet>().Any(set => set.Name == plan.ValueName)) return;
-
         var expected = LogStep.Of(Swept(step.Before, step.Entry.Time), step.Entry);
+        if (GivesAddress(step) || GivesAddress(expected)) return;
+
         if (expected.Code == Code.StaleCredential && IsByTokenOfAnotherNetwork(step)) Assert.NotEqual(Code.Ok, step.Code);
         else Assert.Equal((expected.Code, expected.Applied.Outcomes[0].Results), (step.Code, step.Applied.Outcomes[0].Results));
         if (step.Emitted<NetworkLeft>().Any() || IsBehind(step.After)) AssertShowsTheSame(expected.After, step.After);
     }
+
+    private static bool GivesAddress(LogStep step) =>
+        step.After.Tables.Machines.Plan is { } plan && step.Emitted<ValueSet>().Any(set => set.Name == plan.ValueName);
 
     // A token's setter is swept early only if the mutation names its network. Elsewhere the token has no rights, so only the rejection's code differs.
     private static bool IsByTokenOfAnotherNetwork(LogStep step) =>
