@@ -73,10 +73,11 @@ public sealed class ExpiryProperties(ITestOutputHelper output) : LifetimePropert
         // The values of an expired record keep their name in use.
         if (step.Code == Code.ValueNameInUse) return;
 
-        // So do their numbers, because a hold can still bring such a record back.
+        // So do their numbers and member names, because a hold can still bring such a record back.
         if (PartsOf(step.Mutation).Any(part => part is AllocateValue)) return;
         var expected = LogStep.Of(Swept(step.Before, step.Entry.Time), step.Entry);
         if (GivesAddress(step) || GivesAddress(expected)) return;
+        if (expected.Emitted<MemberRenamed>().Any(named => IsNameOfExpiredMember(step.After, named))) return;
 
         if (expected.Code == Code.StaleCredential && IsByTokenOfAnotherNetwork(step)) Assert.NotEqual(Code.Ok, step.Code);
         else Assert.Equal((expected.Code, expected.Applied.Outcomes[0].Results), (step.Code, step.Applied.Outcomes[0].Results));
@@ -85,6 +86,9 @@ public sealed class ExpiryProperties(ITestOutputHelper output) : LifetimePropert
 
     private static bool GivesAddress(LogStep step) =>
         step.After.Tables.Machines.Plan is { } plan && step.Emitted<ValueSet>().Any(set => set.Name == plan.ValueName);
+
+    private static bool IsNameOfExpiredMember(MembershipState state, MemberRenamed named) =>
+        state.Tables.Machines.ByName.TryGetValue(new(named.Name, named.Network), out var holder) && state.Tables.Ends.IsExpired(named.Network, holder);
 
     // A token's setter is swept early only if the mutation names its network. Elsewhere the token has no rights, so only the rejection's code differs.
     private static bool IsByTokenOfAnotherNetwork(LogStep step) =>
